@@ -1,5 +1,5 @@
 # Plenum for CronJobs, the agent, sync, the monitor and the web UI. See docs/reference/kubernetes.md#the-container-image.
-FROM node:24.24.0-bookworm-slim AS build
+FROM node:26.15.1-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
@@ -10,7 +10,7 @@ RUN npm run build \
     && cp -a bin dist node_modules package.json LICENSE /opt/plenum/ \
     && chmod -R a+rX,go-w /opt/plenum
 
-FROM node:24.24.0-bookworm-slim
+FROM node:26.15.1-bookworm-slim
 COPY --from=build /opt/plenum /opt/plenum
 RUN ln -s /opt/plenum/bin/plenum.js /usr/local/bin/plenum
 # Any user ID can write there, and it is the only folder that a read-only container needs a volume for.

@@ -15,8 +15,9 @@ function start() {
   return require(program).runProcess()
 }
 
-if (Number.parseInt(process.versions.node) < 20) {
-  process.stderr.write(`plenum needs Node 20.19 or newer; ${process.execPath} is ${process.versions.node}\n`)
+// The wheel brings Node 24, and so do the pipelines that earlier releases wrote.
+if (Number.parseInt(process.versions.node) < 24) {
+  process.stderr.write(`plenum needs Node 26 or newer; ${process.execPath} is ${process.versions.node}\n`)
   process.exitCode = 1
 } else if (existsSync(program)) {
   void start()

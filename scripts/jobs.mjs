@@ -4,14 +4,12 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { findChromium, NO_CHROMIUM } from './chromium.mjs'
 import { installDrivers, installOpenBao, installPythonTools, makePythonEnvironments } from './python.mjs'
-import { cache, root, run } from './setup.mjs'
+import { cache, root, run, WHEEL_NODE } from './setup.mjs'
 import { execute, skip, step, suites, VITEST } from './stages.mjs'
 import { laneOf, NODE_SMOKE, SELF_CONTAINED } from './suites.mjs'
 import { installVault } from './vault.mjs'
 import { collectWheels } from './wheel.mjs'
 
-/** The suites run on this version of Node, which needs a quarter less CPU time for them than Node 20. */
-const SUITE_NODE = '24.24.0'
 const LOOPBACK_ONLY = join(root, 'test/connections/loopback-only')
 
 function once(install) {
@@ -19,7 +17,7 @@ function once(install) {
   return () => (result ??= step('programs for the suites', install))
 }
 
-export const suiteNode = once(installSuiteNode)
+export const wheelNode = once(installWheelNode)
 
 // Each of these returns undefined, or the reason why the program is unavailable.
 export const airflow = once(makePythonEnvironments)
@@ -94,10 +92,9 @@ export async function runJobs(jobs, options = {}) {
 
 /** One lane runs at a time, because containers get little CPU time on a busy machine. */
 const LANES = {
-  pool: async (jobs, options) => runTogether(jobs, { ...options, node: await suiteNode() }),
-  connections: async (jobs, options) =>
-    runTogether(jobs, { ...options, node: await suiteNode(), wrapper: LOOPBACK_ONLY }),
-  'node-smoke': (jobs, options) => runTogether(jobs, { as: 'node-smoke', ...options }),
+  pool: runTogether,
+  connections: (jobs, options) => runTogether(jobs, { ...options, wrapper: LOOPBACK_ONLY }),
+  'node-smoke': async (jobs, options) => runTogether(jobs, { as: 'node-smoke', ...options, node: await wheelNode() }),
   containers: runContainers,
 }
 
@@ -124,17 +121,16 @@ async function runTogether(jobs, options) {
   }))
 }
 
-/** Installs `SUITE_NODE` from an npm package and returns its path. Falls back to the current Node. */
-async function installSuiteNode() {
-  if (Number.parseInt(process.versions.node) === Number.parseInt(SUITE_NODE)) return process.execPath
+/** Installs `WHEEL_NODE` from an npm package and returns its path. Falls back to the current Node. */
+async function installWheelNode() {
   const name = `node-${process.platform}-${process.arch}`
-  const folder = join(cache, `node-${SUITE_NODE}`)
+  const folder = join(cache, `node-${WHEEL_NODE}`)
   const program = join(folder, 'node_modules', name, 'bin', 'node')
   if (existsSync(program)) return program
   mkdirSync(folder, { recursive: true })
   const options = ['--no-save', '--ignore-scripts', '--loglevel=error', '--prefix', folder]
-  const { output } = await execute('npm', ['install', ...options, `${name}@${SUITE_NODE}`])
+  const { output } = await execute('npm', ['install', ...options, `${name}@${WHEEL_NODE}`])
   if (existsSync(program)) return program
-  skip(`Node ${SUITE_NODE}`, `${name} cannot be installed, so the suites use this Node: ${output.split('\n')[0]}`)
+  skip(`Node ${WHEEL_NODE}`, `${name} cannot be installed, so its tests use this Node: ${output.split('\n')[0]}`)
   return process.execPath
 }

@@ -20,17 +20,20 @@ export function pythonOf(line) {
   return join(cache, `airflow-${line}`, 'bin', 'python')
 }
 
+const PYTHON = readFileSync(join(root, '.python-version'), 'utf8').trim()
+/** For the earlier versions of Airflow. 2.11 runs on no later Python. */
+const OLDER_PYTHONS = ['3.11', '3.12']
+
 const OPENBAO = '2.7.2'
 
 const uv = join(cache, 'uv', 'bin', 'uv')
 
 /** Creates any missing environments for these versions of Airflow. Returns an error message on failure. */
 export async function makePythonEnvironments(lines = AIRFLOW_LINES) {
-  const python = findPython()
-  const problem = installUv(python)
+  const problem = installUv(findPython())
   if (problem !== undefined) return problem
   for (const line of lines) {
-    const failed = installAirflow(line, python)
+    const failed = installAirflow(line)
     if (failed !== undefined) return failed
     const packages = packagesOf(`airflow-${line}`)
     copyFileSync(join(root, 'test/airflow/quick_start.py'), join(packages, 'quick_start.py'))
@@ -63,13 +66,16 @@ export function installPythonTools() {
   return installUv(python) ?? makeEnvironment('python-tools', 'pytest, ruff and mypy', requirements, python)
 }
 
-function installAirflow(line, python) {
+function installAirflow(line) {
+  const versions = line === AIRFLOW_LINES[0] ? [PYTHON] : OLDER_PYTHONS
+  const python = findPython(versions)
+  if (python === undefined) return `Airflow ${line} needs Python ${versions.join(' or ')} with venv`
   const requirements = join(root, 'test/airflow', `requirements-${line}.txt`)
   return makeEnvironment(`airflow-${line}`, `Airflow ${line}`, requirements, python)
 }
 
 function makeEnvironment(name, content, requirements, python) {
-  const digest = createHash('sha256').update(readFileSync(requirements)).digest('hex')
+  const digest = createHash('sha256').update(python).update(readFileSync(requirements)).digest('hex')
   const folder = join(cache, name)
   const stamp = join(folder, 'plenum.stamp')
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return undefined
@@ -134,19 +140,18 @@ export async function runUv(args, env = {}) {
 }
 
 function installUv(python) {
-  if (python === undefined) return 'needs Python 3.11 to 3.13 with venv (on Debian: python3-venv)'
+  if (python === undefined) return `needs Python ${PYTHON} with venv`
   if (existsSync(uv)) return undefined
   const made = attempt(python, ['-m', 'venv', join(cache, 'uv')])
   if (made !== undefined) return `${python} cannot make a virtual environment: ${made}`
-  const installed = attempt(join(cache, 'uv', 'bin', 'python'), ['-m', 'pip', 'install', '--quiet', 'uv==0.13.9'])
+  const installed = attempt(join(cache, 'uv', 'bin', 'python'), ['-m', 'pip', 'install', '--quiet', 'uv==0.14.0'])
   return installed === undefined ? undefined : `uv cannot be installed from PyPI: ${installed}`
 }
 
 /** Finds Python, preferring the system's: distributions optimise their builds, and pyenv by default does not. */
-function findPython() {
-  const suitable = 'import ensurepip, sys; assert (3, 11) <= sys.version_info[:2] <= (3, 13)'
-  const candidates = ['/usr/bin/python3', 'python3.12', 'python3.11', 'python3.13', 'python3']
-  return candidates.find((candidate) => attempt(candidate, ['-c', suitable]) === undefined)
+function findPython(versions = [PYTHON]) {
+  const candidates = ['/usr/bin/', ''].flatMap((folder) => versions.map((version) => `${folder}python${version}`))
+  return candidates.find((candidate) => attempt(candidate, ['-c', 'import ensurepip']) === undefined)
 }
 
 /** Runs a command. Returns `undefined` if it succeeds, otherwise the last line that it printed. */

@@ -29,12 +29,14 @@ export const cache = join(root, '.cache')
 const PYTHON_SOURCE = 'python/airflow-plugin/src'
 const isSource = (path) => !/\.test\.ts$|\/README\.md$|\/__pycache__\b/.test(path)
 
-const OLDEST_NODE = [20, 19]
+const NODE = 26
 
-export function checkNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-  if (major > OLDEST_NODE[0] || (major === OLDEST_NODE[0] && minor >= OLDEST_NODE[1])) return
-  process.stderr.write(`plenum needs Node ${OLDEST_NODE.join('.')} or newer; this is ${process.versions.node}\n`)
+/** The Node that the wheel is built with and runs on: the newest that PyPI has. */
+export const WHEEL_NODE = '24.19.0'
+
+export function checkNode(oldest = NODE) {
+  if (Number.parseInt(process.versions.node) >= oldest) return
+  process.stderr.write(`plenum needs Node ${NODE} or newer; this is ${process.versions.node}\n`)
   process.exit(1)
 }
 

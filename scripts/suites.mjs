@@ -94,7 +94,7 @@ export const MAIN = [
 ]
 
 /**
- * Tests that also run on the Node version that started the run. They cover command output and the areas that depend
+ * Tests that also run on the wheel's version of Node. They cover command output and the areas that depend
  * most on the Node version: HTTP, TLS, native and WebAssembly modules, streams and child processes.
  */
 export const NODE_SMOKE = [

@@ -4,14 +4,14 @@
  * as fit before a deadline. A part that lacks a tool is skipped, and the output names the tool.
  */
 import { runInClone } from './in-clone.mjs'
-import { airflow, listJobs, runJobs, suiteNode } from './jobs.mjs'
+import { airflow, listJobs, runJobs, wheelNode } from './jobs.mjs'
 import { readRecord, RECORD, runQueue } from './run-queue.mjs'
 import { build, checkNode } from './setup.mjs'
 import { check, CHECK_NAMES, finish, step, suites } from './stages.mjs'
 import { isCore, isQueued, MAIN, partOf, SUITES } from './suites.mjs'
 
 const QUICK = [...CHECK_NAMES, 'unit', 'main']
-/** `main` and `node-smoke` are subsets of `node`. */
+/** `main` is a subset of `integration`, and `node-smoke` of `node`. */
 const ALL = [...CHECK_NAMES, 'unit', ...SUITES, 'containers', 'node']
 const GROUPS = { all: ALL, ci: [...QUICK, 'ci'] }
 const PARTS = ['all', 'ci', 'due', ...ALL, 'main', 'node-smoke']
@@ -58,8 +58,8 @@ async function runUntilDeadline() {
 async function runParts() {
   await runJobs(jobs.filter((job) => wanted.has(partOf(job))))
   if (wanted.has('node')) {
-    await suites(['unit'], { node: await suiteNode(), as: 'node (unit)' })
-    await suites(['integration'], { as: 'node (integration)' })
+    await suites(['unit'], { node: await wheelNode(), as: 'node (unit)' })
+    await suites(['integration'], { node: await wheelNode(), as: 'node (integration)' })
   }
   const leftOut = ALL.filter((part) => !wanted.has(part))
   return leftOut.length === 0 ? [] : [`Left out: ${leftOut.join(', ')}. \`npm test -- all\` runs them.`]

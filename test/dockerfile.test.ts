@@ -4,10 +4,11 @@ import { expect, it } from 'vitest'
 
 const read = (name: string): string => readFileSync(new URL(`../${name}`, import.meta.url), 'utf8')
 
-it('uses the same Node version as the tests, and runs Plenum directly as a numeric non-root user', () => {
-  const [, version] = /SUITE_NODE = '(.*)'/.exec(read('scripts/jobs.mjs')) ?? []
+it('pins one version of the Node that the package requires, and runs Plenum directly as a numeric non-root user', () => {
+  const major = JSON.parse(read('package.json')).engines.node.replace('>=', '')
   const text = read('Dockerfile')
-  expect(new Set(text.match(/(?<=^FROM )\S+/gm))).toEqual(new Set([`node:${version}-bookworm-slim`]))
+  const images = [...new Set(text.match(/(?<=^FROM )\S+/gm))]
+  expect(images).toEqual([expect.stringMatching(`^node:${major}\\.\\d+\\.\\d+-bookworm-slim$`)])
   expect(text.match(/^(?:USER|ENTRYPOINT) .*/gm)).toEqual(['USER 1000:1000', 'ENTRYPOINT ["plenum"]'])
 })
 

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { isPair, parse, parseDocument, stringify, visit } from 'yaml'
 import { parseDotenv, readEnvLayers, renameKey, setValue } from '../src/hub/index.ts'
@@ -30,7 +30,7 @@ it("changes each value of the example's projects, and nothing around it", { time
   expect(changed).toBeGreaterThan(40)
 })
 
-it('replaces, renames, removes and adds a key in YAML of any layout', { timeout: 60_000 }, () => {
+it('replaces, renames, removes and adds a key in YAML of any layout', { timeout: 60_000 }, async () => {
   const layouts = fc.constantFrom(
     ['# top\nm:\n    a: 1 # one\n\n', '    key: @\n', '    # below\n    z:   2\n'],
     ['m:\n  a: 1', '\n  key:  @', ''],
@@ -40,7 +40,7 @@ it('replaces, renames, removes and adds a key in YAML of any layout', { timeout:
     ['{"m": {\n  "a": 1', ',\n  "key": @', '\n}}\n'],
   )
   const olds = fc.constantFrom('old', "'o''d'", '"o\\nd"', '7', '{ env: X }', '[1, 2]')
-  fc.assert(
+  await fc.assert(
     fc.property(layouts, olds, fc.constantFrom('\n', '\r\n'), ODD, (layout, old, newline, value) => {
       const [head = '', own = '', tail = ''] = layout.map((part) => part.replaceAll('\n', newline))
       const [before = '', after = ''] = (head + own + tail).split('@')
@@ -78,7 +78,7 @@ it.each(['hub/.env.example', 'before-plenum/.env'])('changes each variable of %s
   }
 })
 
-it('changes a variable in a .env file of any form and encoding', () => {
+it('changes a variable in a .env file of any form and encoding', async () => {
   const lines = fc.array(
     fc.constantFrom('', '# KEY=é', 'A="x\nKEY=y"', "export B = 'b' # c", 'no assignment', 'KEYS=1'),
     { maxLength: 4 },
@@ -92,7 +92,7 @@ it('changes a variable in a .env file of any form and encoding', () => {
     newline: fc.constantFrom('\n', '\r\n'),
     form: fc.constantFrom(['utf8', ''], ['utf8', '\uFEFF'], ['utf16le', '\uFEFF'], ['latin1', '']),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(parts, ODD, ({ above, below, start, old, end, newline, form: [encoding, mark] }, value) => {
       const bytes = (text: string): Buffer => Buffer.from(text, encoding)
       const [head, tail] = [bytes(mark + [...above, start].join(newline)), bytes([end, ...below].join(newline))]

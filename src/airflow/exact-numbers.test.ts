@@ -1,5 +1,5 @@
 /** Tests which JSON numbers keep their value in Python after JavaScript has parsed and serialized them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { numbersSurvive } from './exact-numbers.ts'
 
@@ -29,8 +29,8 @@ describe('numbersSurvive', () => {
     expect(numbersSurvive(`[${text},1.0]`)).toBe(false)
   })
 
-  it('is true for JSON that JavaScript wrote, except for integers beyond 2^53', () => {
-    fc.assert(
+  it('is true for JSON that JavaScript wrote, except for integers beyond 2^53', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(holdsLargeInteger(value) || numbersSurvive(JSON.stringify(value))).toBe(true)
       }),

@@ -25,8 +25,8 @@ describe('Fernet', () => {
     expect(() => fernet(OTHER).decrypt(TOKEN)).toThrow(expect.objectContaining({ code: 'airflow-fernet-token' }))
   })
 
-  it('decrypts any string that it encrypted', () => {
-    fc.assert(
+  it('decrypts any string that it encrypted', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.uint8Array({ minLength: 16, maxLength: 16 }), (text, iv) => {
         expect(
           fernet(KEY)

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { checkConnectionId, checkVariableKey, connectionEnvName, variableEnvName } from './ids.ts'
 
 describe('ids', () => {
-  it('may contain up to 200 safe characters', () => {
-    fc.assert(
+  it('may contain up to 200 safe characters', async () => {
+    await fc.assert(
       fc.property(fc.stringMatching(/^[A-Za-z0-9_.-]{1,200}$/), (id) => {
         const dots = id === '.' || id === '..'
         expect(checkConnectionId(id)?.severity).toBe(dots ? 'error' : undefined)

@@ -49,7 +49,6 @@ export { isMaskedBy, isSensitiveName } from './sensitive-names.ts'
 export {
   type AirflowSetting,
   type AirflowSettings,
-  AirflowSettingsError,
   AGENT_TOKEN,
   BACKEND,
   type BackendOptions,
@@ -83,8 +82,8 @@ export { envItems, objectName, POD_FILES } from './pod-layout.ts'
 export { type PodTemplate, renderPodTemplate } from './pod-template.ts'
 export { type ProcessKind, type TeamProcess, teamProcess } from './team-process.ts'
 export { fieldLabelled } from './field-synonyms.ts'
-export { CONNECTION_TYPES, type FormField, formOf, isSecretField } from './connection-types.ts'
-export { canGenerate, credentialFields, isSigningSecret } from './credential-fields.ts'
+export { type FormField, formOf, isSecretField } from './connection-types.ts'
+export { credentialFields, isSigningSecret } from './credential-fields.ts'
 export { nearestWord, nearIds } from './near-ids.ts'
 export {
   connectionProblems,

@@ -30,7 +30,7 @@ describe('splitUrl', () => {
     expect(() => splitUrl(text)).toThrow(UrlSyntaxError)
   })
 
-  it('accepts any IPv6 address in brackets, and nothing else', () => {
+  it('accepts any IPv6 address in brackets, and nothing else', async () => {
     const group = fc.stringMatching(/^[0-9A-Fa-f]{1,4}$/)
     const likely = fc
       .tuple(
@@ -40,7 +40,7 @@ describe('splitUrl', () => {
         fc.constantFrom('', '1.2.3.4', ':1.2.3.4', '::256.1.1.1'),
       )
       .map(([before, after, gap, tail]) => `${before.join(':')}${gap}${after.join(':')}${tail}`)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.ipV6(), likely, fc.stringMatching(/^[0-9a-f:.]{0,20}$/)), (address) => {
         const takes = (): unknown => splitUrl(`x://[${address}]:1/`)
         if (isIPv6(address)) expect(takes).not.toThrow()
@@ -83,8 +83,8 @@ describe('percent-encoding', () => {
     expect(unquote(text)).toBe(clear)
   })
 
-  it('decodes what it encoded, and encodes with unreserved characters only', () => {
-    fc.assert(
+  it('decodes what it encoded, and encodes with unreserved characters only', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(unquote(quote(text))).toBe(text)
         expect(quote(text)).toMatch(/^(?:[\w.~-]|%[0-9A-F]{2})*$/)

@@ -4,7 +4,7 @@ import { keyProblems } from './key-problems.ts'
 import { encodeSnowflakeKey } from './snowflake.ts'
 
 const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-const PEM = String(privateKey.export({ type: 'pkcs8', format: 'pem' }))
+const PEM = privateKey.export({ type: 'pkcs8', format: 'pem' })
 const KEYS = { pem: PEM, base64: btoa(PEM), none: '' }
 const LOGIN = { field: 'extra.private_key_content', reader: 'snowflake', passphrase: 'password' } as const
 

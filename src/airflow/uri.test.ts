@@ -89,8 +89,8 @@ describe('parseConnectionUri', () => {
     expect(inspect(failure(), { depth: 9 })).not.toMatch(/pass?[#/-]?ss/)
   })
 
-  it('throws only AirflowFormatError, which never quotes the input', () => {
-    fc.assert(
+  it('throws only AirflowFormatError, which never quotes the input', async () => {
+    await fc.assert(
       fc.property(fc.stringMatching(/^[a-z:/@#?[\]%&=.0-9-]{0,40}$/), (rest) => {
         try {
           parse(`x://planted-value:${rest}`)
@@ -135,7 +135,7 @@ describe('formatConnectionUri', () => {
     expect(() => uri({ login: '\uD83D' })).toThrow(expect.objectContaining({ code: 'airflow-uri-inexpressible' }))
   })
 
-  it('round-trips to the same connection', () => {
+  it('round-trips to the same connection', async () => {
     const text = fc.string({ unit: 'binary', minLength: 1 })
     const option = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
       fc.option(arbitrary, { nil: undefined })
@@ -159,7 +159,7 @@ describe('formatConnectionUri', () => {
     })
     const filled = (connection: Connection): unknown =>
       Object.fromEntries(Object.entries(shown(connection)).filter(([, value]) => value !== ''))
-    fc.assert(
+    await fc.assert(
       fc.property(connections, (connection) => {
         expect(filled(parseConnectionUri('x', formatConnectionUri(connection)))).toEqual(filled(connection))
       }),

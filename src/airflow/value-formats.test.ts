@@ -5,7 +5,7 @@ import { type Json, sensitive } from '../base/sensitive/index.ts'
 import { connectionProblems, dropsFernetKey, fernetKeyProblems, valueProblems } from './value-formats.ts'
 
 const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
-const PEM = String(privateKey.export({ type: 'pkcs8', format: 'pem' }))
+const PEM = privateKey.export({ type: 'pkcs8', format: 'pem' })
 const LINES = PEM.split('\n')
 const CUT = LINES.slice(0, 2).join('\n')
 const ESCAPED = PEM.replaceAll('\n', String.raw`\n`)
@@ -66,7 +66,7 @@ describe('any other value', () => {
     KEY_FILE,
     rootCertificates.join('\n'),
     `Bag Attributes\n    friendlyName: a\n${PEM}`,
-    String(privateKey.export({ type: 'pkcs1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'test' })),
+    privateKey.export({ type: 'pkcs1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'test' }),
     '-----BEGIN PGP SIGNED MESSAGE-----\n\nhi\n-----BEGIN PGP SIGNATURE-----\n\nabc\n-----END PGP SIGNATURE-----',
     JSON.stringify({ key: PEM }),
     'grep -- "-----BEGIN CERTIFICATE-----" file',

@@ -8,7 +8,7 @@
 import { subscribe } from 'node:diagnostics_channel'
 import { setFlagsFromString } from 'node:v8'
 
-const DEFAULT_BUDGET = Number.parseInt(process.versions.node) <= 21 ? 1_800_000 : 13_000_000
+const DEFAULT_BUDGET = 13_000_000
 const LARGE_BUDGET = 2_000_000_000
 
 export function delayParserOptimisation(): void {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '../airflow/connection.ts'
 import { sensitive } from '../base/sensitive/index.ts'
@@ -22,7 +22,7 @@ const textOf = (data: JsonObject): string => JSON.stringify(of(data) ?? {})
 const SECRET = /k4nary|4242/i
 
 describe('a summary contains no secret', () => {
-  it('from a URI, whether or not its password is encoded', () => {
+  it('from a URI, whether or not its password is encoded', async () => {
     const uris = (text: string) =>
       [text, encodeURIComponent(text)].flatMap((one) => [
         `postgres://me:${one}@db:5432/app`,
@@ -33,7 +33,7 @@ describe('a summary contains no secret', () => {
         `postgres://db/app?password=${one}`,
         `http://https%3A%2F%2Fchat.example%2Fhooks%2F${encodeURIComponent(text)}`,
       ])
-    fc.assert(
+    await fc.assert(
       fc.property(secret, fc.constantFrom('conn_uri', 'uri'), (text, key) => {
         for (const uri of uris(text)) expect(textOf({ [key]: uri }), uri).not.toMatch(SECRET)
       }),
@@ -41,9 +41,9 @@ describe('a summary contains no secret', () => {
     )
   })
 
-  it('from a host that is a URL or a connection string', () => {
+  it('from a host that is a URL or a connection string', async () => {
     const starts = ['https://chat.example/', 'chat.example?key=', 'db:1433;password=', 'jdbc:mysql://db#', 'a,b/', '/']
-    fc.assert(
+    await fc.assert(
       fc.property(secret, (text) => {
         for (const host of [...starts.map((start) => start + text), `https://me:${text}@db`, `${text}@db`, { text }]) {
           const fields = { conn_type: 'http', host, login: text, password: text, schema: text, extra: { text } }

@@ -11,8 +11,7 @@ import { flattenData } from './entry-data.ts'
 import { objectIn, textOf } from './stored-fields.ts'
 
 export type TextReading =
-  | { readonly fields: ReadonlyMap<string, Sensitive<Json>> }
-  | { readonly problem: string; readonly hint: string }
+  { readonly fields: ReadonlyMap<string, Sensitive<Json>> } | { readonly problem: string; readonly hint: string }
 
 export const NO_TYPE = {
   problem: 'the connection has no conn_type',

@@ -11,8 +11,8 @@ const errors = (text: string) =>
   read(text).findings.errors.map((message) => formatHubMessage(message, '/hub').split('\n')[0])
 
 describe('reading YAML', () => {
-  it('round-trips JSON', () => {
-    fc.assert(
+  it('round-trips JSON', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
         const text = JSON.stringify(value)
         if (text.includes('__proto__') || /\d{16}|e[+-]?\d/.test(text)) return
@@ -90,8 +90,8 @@ describe('rejecting', () => {
     expect(found.every(({ code, at }) => code === 'hub-yaml' && at.line >= 1 && at.column >= 1)).toBe(true)
   })
 
-  it('never throws: every input produces data or an error', () => {
-    fc.assert(
+  it('never throws: every input produces data or an error', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...CHARACTERS), maxLength: 40 }), (text) => {
         const { plain, findings } = read(text)
         expect(plain !== undefined || findings.errors.length > 0).toBe(true)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseDotenv } from './index.ts'
 
@@ -101,9 +101,9 @@ describe('${NAME} anywhere in a value', () => {
   const known: Readonly<Record<string, string>> = { A: 'one', B: '${A}', '': 'empty' }
   const env = { get: (name: string) => known[name] }
 
-  it('is found exactly where a regular expression finds it', () => {
+  it('is found exactly where a regular expression finds it', async () => {
     const piece = fc.constantFrom('${', '}', ':', ':-', 'A', 'B', '$', '{', '-', ' ', 'x')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 14 }), (pieces) => {
         const text = pieces.join('')
         const expected = text.replace(

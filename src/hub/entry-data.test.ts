@@ -13,8 +13,8 @@ const json = fc.jsonValue().map((value) => JSON.parse(JSON.stringify(value)) as 
 const key = fc.oneof(fc.string({ maxLength: 4 }), fc.constantFrom('a', 'a.b', '\\', '.', '__proto__', 'constructor'))
 
 describe('field paths', () => {
-  it('are joined and split without loss', () => {
-    fc.assert(
+  it('are joined and split without loss', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string(), { minLength: 1 }), (keys) => {
         expect(splitFieldPath(joinFieldPath(keys))).toEqual(keys)
       }),
@@ -62,8 +62,8 @@ describe('a connection', () => {
     })
   })
 
-  it('survives flattening and reassembly, whatever extra contains', () => {
-    fc.assert(
+  it('survives flattening and reassembly, whatever extra contains', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(key, json, { minKeys: 1 }), (extra) => {
         const data = { conn_type: 'x', port: 1, extra }
         expect(assembleData('connection', flattenData('connection', sensitive(data))).reveal()).toEqual(data)
@@ -98,8 +98,8 @@ describe('variables and secrets', () => {
     expect(assembleData('variable', wrapped({ value: { a: 1 } })).reveal()).toEqual({ value: '{"a":1}' })
   })
 
-  it('survive flattening and reassembly', () => {
-    fc.assert(
+  it('survive flattening and reassembly', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(key, json), (data) => {
         expect(assembleData('secret', flattenData('secret', sensitive(data))).reveal()).toEqual(data)
       }),

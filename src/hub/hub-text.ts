@@ -11,8 +11,7 @@ import type { HubMessage } from './hub.ts'
 export const MAX_HUB_SIZE: number = 16 * 1024 * 1024
 
 export type HubText =
-  | { readonly kind: 'text'; readonly text: string }
-  | { readonly kind: 'error'; readonly error: HubMessage }
+  { readonly kind: 'text'; readonly text: string } | { readonly kind: 'error'; readonly error: HubMessage }
 
 /** Decodes the content of plenum.yaml or a project file. `file` is its absolute path. */
 export function readHubText(file: string, bytes: FileContent): HubText {

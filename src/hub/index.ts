@@ -39,7 +39,7 @@ export {
 } from './access/external-login.ts'
 export type { HubRole, RolePurpose, VaultRole } from './access/role.ts'
 export { type Declaration, type DeclaredAddition, declareEntries, HubEditError } from './edit/declare.ts'
-export { INVALID_URI, readUri, URI_FIELD, URI_HINT } from './connection-uri.ts'
+export { readUri, URI_FIELD } from './connection-uri.ts'
 export { isOverridden } from './override-merge.ts'
 export { decidingPath, declarationPath, overridePath, overridePaths, valuePath } from './edit/declaration-path.ts'
 export { parsePort, PORT_TEXT } from './port.ts'
@@ -47,7 +47,7 @@ export { renameKey, setValue, writtenAt } from './edit/yaml-edit.ts'
 export { NotEditable } from './edit/yaml-insert.ts'
 export { quotedKey, quotedText } from './edit/yaml-quote.ts'
 export { entryName, restoreHint } from './entry-name.ts'
-export { EXTERNAL_HINT, externalHint, otherEnvironment } from './external.ts'
+export { EXTERNAL_HINT, externalHint } from './external.ts'
 export { assembleData, flattenData } from './entry-data.ts'
 export { type Dotenv, type DotenvStatement, type DotenvValue, parseDotenv, statementsOf } from './dotenv.ts'
 export { type FileSource, type HubFiles, readEnvLayers } from './env-layers.ts'
@@ -107,7 +107,6 @@ export {
   type CustomMetadata,
   HUB,
   IMPORT_VERSIONS,
-  HISTORY_OPEN,
   interruptedHistory,
   MOVED,
   RENAMED_FROM,
@@ -122,7 +121,6 @@ export {
   marksOf,
   mergeMarks,
   OWN_KEYS,
-  OWNER,
   PROJECT,
   PROMOTED,
   SOURCE,

@@ -49,10 +49,7 @@ export interface LoadOptions {
  *   to plan and apply that project.
  */
 export type ReferenceCheck =
-  | 'required'
-  | 'by-project'
-  | 'unchecked'
-  | { readonly project: string; readonly alone?: boolean }
+  'required' | 'by-project' | 'unchecked' | { readonly project: string; readonly alone?: boolean }
 
 export function loadHub(options: LoadOptions): HubResult {
   const { file, text, env, files, projectTexts, references = 'required', environment = 'dev' } = options

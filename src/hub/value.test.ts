@@ -41,8 +41,8 @@ function judged(connection: Json): { readonly right: boolean; readonly explained
 }
 
 describe('the schema and readValue', () => {
-  it('agree on every string field', () => {
-    fc.assert(
+  it('agree on every string field', async () => {
+    await fc.assert(
       fc.property(value, (raw) => {
         const reading = readValue(raw, 'text', '/')
         const right = reading.kind === 'reference' || (reading.kind === 'literal' && typeof reading.value === 'string')
@@ -52,8 +52,8 @@ describe('the schema and readValue', () => {
     )
   })
 
-  it('agree on every password', () => {
-    fc.assert(
+  it('agree on every password', async () => {
+    await fc.assert(
       fc.property(value, (raw) => {
         const right = readValue(raw, 'text', '/').kind === 'reference'
         expect(judged({ conn_type: 'x', password: raw })).toEqual({ right, explained: !right })
@@ -62,8 +62,8 @@ describe('the schema and readValue', () => {
     )
   })
 
-  it('agree on every port', () => {
-    fc.assert(
+  it('agree on every port', async () => {
+    await fc.assert(
       fc.property(value, (raw) => {
         const reading = readValue(raw, 'port', '/')
         const right = reading.kind === 'reference' || (reading.kind === 'literal' && typeof raw === 'number')
@@ -73,12 +73,12 @@ describe('the schema and readValue', () => {
     )
   })
 
-  it('report an error for every connection that the schema rejects', () => {
+  it('report an error for every connection that the schema rejects', async () => {
     const anything = fc.oneof(
       value,
       fc.dictionary(fc.constantFrom('conn_type', 'external', 'extra', 'port', 'host', 'x'), value),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (raw) => {
         const { right, explained } = judged(raw)
         expect(explained).toBe(!right)

@@ -20,8 +20,7 @@ export type WrittenReference =
 type FileForm = { readonly encoding?: FileEncoding; readonly newline?: LastNewline }
 
 type WrittenFile =
-  | { readonly file: string | ({ readonly path: string } & FileForm) }
-  | ({ readonly file: string } & FileForm)
+  { readonly file: string | ({ readonly path: string } & FileForm) } | ({ readonly file: string } & FileForm)
 
 export type WrittenText = string | WrittenReference | { readonly literal: string }
 

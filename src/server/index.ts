@@ -259,4 +259,4 @@ export {
   type TlsSettings,
 } from './http/index.ts'
 export { decodeShare, KeyFileError, Quorum, readKeyFile, writeKeyFile } from './seal/index.ts'
-export { isStoreFolder, readStored, requireNotInUse, StoreError } from './storage/index.ts'
+export { isStoreFolder, readStored, requireNotInUse } from './storage/index.ts'

@@ -6,7 +6,7 @@ function shown(use: (screen: Screen) => void, { json = false, isTTY = false } = 
   const stream = Object.assign(new PassThrough(), { isTTY })
   const io = { env: { GITHUB_ACTIONS: 'true' }, stdin: new PassThrough(), stdout: stream, stderr: stream }
   use(createScreen({ argv: [], io, json, color: true }))
-  return String(stream.read())
+  return String(stream.read(stream.readableLength))
 }
 
 const NAME = 'a\u001b[31m\r\u009b\u202e\n  ::error::b ##[group]'

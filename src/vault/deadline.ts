@@ -2,8 +2,8 @@
  * Aborts a call when it times out or when the caller's AbortSignal fires, whichever happens first. As in Vault's Go
  * client, the timeout includes retries, the delays between them, and any login that the call triggers.
  *
- * `AbortSignal.any` is not used because, on Node 20, a long-lived signal keeps all signals derived from it in memory.
- * This class removes its listener when the call finishes.
+ * `AbortSignal.any` would create two signals for every call, which is expensive. This class creates one only on demand,
+ * and removes its listener when the call finishes.
  */
 import { setMaxListeners } from 'node:events'
 

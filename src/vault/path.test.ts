@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { VaultUsageError } from './errors.ts'
 import { checkEncoded, encodeFolder, encodeName, encodePath } from './path.ts'
@@ -20,8 +20,8 @@ function encodedOrRefused(text: string): string | undefined {
 }
 
 describe('encodePath', () => {
-  it('S8: never lets a path escape its prefix', () => {
-    fc.assert(
+  it('S8: never lets a path escape its prefix', async () => {
+    await fc.assert(
       fc.property(nasty, (text) => {
         const encoded = encodedOrRefused(text)
         if (encoded === undefined) return

@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isRetryable, parseRetryAfter, retryDelay } from './retry.ts'
 
 const now = Date.parse('2026-01-31T12:00:00Z')
 
 describe('retryDelay', () => {
-  it('stays within 1-1.5 s multiplied by the retry number', () => {
-    fc.assert(
+  it('stays within 1-1.5 s multiplied by the retry number', async () => {
+    await fc.assert(
       fc.property(fc.nat(9), fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (retry, random) => {
         const ms = retryDelay({ retry, status: 500, retryAfter: '900', now, random })
         expect(ms).toBeGreaterThanOrEqual(1000 * (retry + 1))

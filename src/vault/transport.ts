@@ -132,6 +132,8 @@ async function openAgent(options: TransportOptions, proxy: ProxyServer | undefin
     timeout: options.connectTimeoutMs,
     rejectUnauthorized: !options.skipVerify,
     minVersion: 'TLSv1.2',
+    // The pool's size, and what `sent` means after a failure, rest on one request at a time for each connection.
+    allowH2: false,
     ...(caCert === undefined ? {} : { ca: caCert }),
     ...(clientCert === undefined ? {} : { cert: clientCert }),
     ...(clientKey === undefined ? {} : { key: clientKey }),

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { editDagCode } from '../../src/sources/dags/edits/index.ts'
 import { pythonOf, run } from './airflow.helper.ts'
@@ -60,7 +60,7 @@ const dagFile = fc
 it('edits generated files minimally and idempotently, and CPython compiles the result', async () => {
   const edited: string[] = []
   const kept = (text: string): string[] => text.split('\n').filter((line) => line.includes('keep'))
-  for (const { text, isEditable } of fc.sample(dagFile, { numRuns: 200, seed: 1 })) {
+  for (const { text, isEditable } of await fc.sample(dagFile, { numRuns: 200, seed: 1 })) {
     const { files } = await editDagCode([{ path: 'dags/a.py', text }])
     // An edit that causes a syntax error is dropped, which would leave the file unchanged.
     if (isEditable) expect(files, text).toHaveLength(1)

@@ -88,9 +88,9 @@ const GOLDEN_STORED: readonly JsonObject[] = [
   { conn_type: 5 },
 ]
 
-const uris = [...GOLDEN, ...sample(uri, 1500)]
-const written = sample(uriConnection, 400)
-const stored = [...GOLDEN_STORED, ...sample(foreignSecret, 1500)]
+const uris = [...GOLDEN, ...(await sample(uri, 1500))]
+const written = await sample(uriConnection, 400)
+const stored = [...GOLDEN_STORED, ...(await sample(foreignSecret, 1500))]
 
 const KEYS = [1, 2, 3].map((byte) =>
   Buffer.alloc(32, byte * 37)
@@ -98,7 +98,7 @@ const KEYS = [1, 2, 3].map((byte) =>
     .concat('='),
 )
 const fernet = new Fernet(sensitive(KEYS.join(',')))
-const plains = [...sample(text, 50), '', 'a'.repeat(16), 'x'.repeat(10_000)]
+const plains = [...(await sample(text, 50)), '', 'a'.repeat(16), 'x'.repeat(10_000)]
 const tokens = plains.map((plain, index) =>
   // Cycle through the keys, so that each key encrypts some of the tokens.
   new Fernet(sensitive(KEYS[index % KEYS.length] ?? '')).encrypt(sensitive(plain), {

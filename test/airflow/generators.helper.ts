@@ -9,7 +9,7 @@ import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 export const SEED: number = Number(process.env['PLENUM_SEED'] ?? 20_261_125)
 
 /** Returns `count` values from a generator. The same seed always gives the same values. */
-export function sample<T>(arbitrary: fc.Arbitrary<T>, count: number): T[] {
+export function sample<T>(arbitrary: fc.Arbitrary<T>, count: number): Promise<T[]> {
   return fc.sample(arbitrary, { seed: SEED, numRuns: count })
 }
 

@@ -33,17 +33,17 @@ const AWKWARD_VALUES = ['', 'null', '"quoted"', ' 12 ', '1.0', '{"a":1}', '{"val
 /** Makes most IDs valid environment variable names, so that the dotenv export also contains most entries. */
 const idAt = (generated: string, index: number): string => (index % 4 === 0 ? generated : `entry_${index}`)
 const CONNECTIONS = new Map<string, SecretData>([
-  ...sample(connection, 200).map((one, index) => [idAt(one.connId, index), storedConnection(one)] as const),
-  ...sample(uriConnection, 60).map(
+  ...(await sample(connection, 200)).map((one, index) => [idAt(one.connId, index), storedConnection(one)] as const),
+  ...(await sample(uriConnection, 60)).map(
     (one, index) => [`uri_${index}`, formatConnectionUri(one).map((uri) => ({ conn_uri: uri }))] as const,
   ),
   ...AWKWARD_CONNECTIONS.map(
     (json, index) => [`awkward_${index}`, sensitive(parseExactJson(json)) as SecretData] as const,
   ),
 ])
-const keys = sample(id, 200)
+const keys = await sample(id, 200)
 const VARIABLES = new Map<string, string>([
-  ...sample(text, 200).map((value, index) => [idAt(keys[index] ?? '', index), value] as const),
+  ...(await sample(text, 200)).map((value, index) => [idAt(keys[index] ?? '', index), value] as const),
   ...AWKWARD_VALUES.map((value, index) => [`awkward_${index}`, value] as const),
   ...['twin', 'TWIN', 'in/folder', '__proto__', 'ключ'].map((key) => [key, key] as const),
 ])

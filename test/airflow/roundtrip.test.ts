@@ -22,9 +22,9 @@ function distinct<T>(items: readonly T[], idOf: (item: T) => string, count: numb
   return [...new Map(items.map((item) => [idOf(item), item])).values()].slice(0, count)
 }
 
-const connections = distinct(sample(connection, CONNECTIONS * 2), ({ connId }) => connId, CONNECTIONS)
-const keys = distinct(sample(id, VARIABLES * 2), (key) => key, VARIABLES)
-const values = sample(text, keys.length)
+const connections = distinct(await sample(connection, CONNECTIONS * 2), ({ connId }) => connId, CONNECTIONS)
+const keys = distinct(await sample(id, VARIABLES * 2), (key) => key, VARIABLES)
+const values = await sample(text, keys.length)
 const variables = keys.map((key, index) => ({ key, value: values[index] ?? '' }))
 /** Names that are never written. The backend must return nothing for them, rather than a secret with a similar name. */
 const absent = ['absent', 'ABSENT', 'absent.', `${'y'.repeat(199)}-`].filter(

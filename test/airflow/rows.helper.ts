@@ -103,12 +103,12 @@ function distinct(ids: readonly string[], count: number): string[] {
   return [...new Map(ids.map((one) => [one.toLowerCase(), one])).values()].slice(0, count)
 }
 
-function rows(): Lot[] {
-  const connIds = distinct(sample(id, CONNECTIONS * 2), CONNECTIONS)
-  const keys = distinct(sample(id, VARIABLES * 2).reverse(), VARIABLES)
-  const connections = sample(connectionRow, connIds.length)
-  const values = sample(variableText, keys.length)
-  const descriptions = sample(short, keys.length)
+async function rows(): Promise<Lot[]> {
+  const connIds = distinct(await sample(id, CONNECTIONS * 2), CONNECTIONS)
+  const keys = distinct((await sample(id, VARIABLES * 2)).reverse(), VARIABLES)
+  const connections = await sample(connectionRow, connIds.length)
+  const values = await sample(variableText, keys.length)
+  const descriptions = await sample(short, keys.length)
   return KEYS.map((fernetKey, lot) => ({
     fernetKey,
     connections: connIds.flatMap((connId, index) => {
@@ -124,7 +124,7 @@ function rows(): Lot[] {
   }))
 }
 
-export const LOTS: readonly Lot[] = rows()
+export const LOTS: readonly Lot[] = await rows()
 export const CONNECTION_IDS: readonly string[] = LOTS.flatMap(({ connections }) =>
   connections.map((one) => one.conn_id),
 )

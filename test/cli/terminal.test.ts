@@ -227,8 +227,8 @@ describe('a terminal', () => {
     const terminal = new Terminal(`plenum apply --yes --all; ${AFTERWARDS}`)
     for (const { id, text, sent, options } of pastes) {
       await terminal.shows(new RegExp(`Key ${id}\\?`))
-      terminal.paste(String(sent), ...options)
-      await terminal.shows(new RegExp(`Key ${id}\\?\n.*${String(text).trim().split('\n').length} lines pasted \\(`))
+      terminal.paste(sent, ...options)
+      await terminal.shows(new RegExp(`Key ${id}\\?\n.*${text.trim().split('\n').length} lines pasted \\(`))
       terminal.press('Enter')
     }
     await terminal.shows(/^echo/m)

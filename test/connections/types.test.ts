@@ -25,7 +25,7 @@ const PHRASE = 'tide table'
 const rsa = generateKeyPairSync('rsa', { modulusLength: 1024 })
 const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const pem = ({ privateKey }: { privateKey: KeyObject }, type: 'pkcs1' | 'pkcs8' | 'sec1', cipher?: string) =>
-  String(privateKey.export({ type, format: 'pem', ...(cipher && { cipher, passphrase: PHRASE }) }))
+  privateKey.export({ type, format: 'pem', ...(cipher && { cipher, passphrase: PHRASE }) })
 function openssh(type: string, passphrase: string): string {
   const file = join(folder, type + passphrase)
   execFileSync('ssh-keygen', ['-q', '-a', '1', '-C', 'test', '-t', type, '-N', passphrase, '-f', file])
@@ -48,7 +48,7 @@ const WHOLE = {
   'locked scrypt': pkcs8('-scrypt'),
   'locked pkcs1': pem(rsa, 'pkcs1', 'aes-128-cbc'),
   'locked openssh': openssh('ecdsa', PHRASE),
-  public: String(rsa.publicKey.export({ type: 'spki', format: 'pem' })),
+  public: rsa.publicKey.export({ type: 'spki', format: 'pem' }),
 }
 const EDITS: Record<string, (key: string) => string> = {
   crlf: (key) => key.replaceAll('\n', '\r\n'),

@@ -44,8 +44,8 @@ export async function startCluster() {
   const token = randomBytes(12).toString('hex')
   const tls = certify(folder.path, 'tls')
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
-  const signingKey = folder.write('accounts.key', privateKey.export({ type: 'pkcs1', format: 'pem' }).toString())
-  const dispatcher = new Agent({ connect: { ca: tls.certificate } })
+  const signingKey = folder.write('accounts.key', privateKey.export({ type: 'pkcs1', format: 'pem' }))
+  const dispatcher = new Agent({ allowH2: false, connect: { ca: tls.certificate } })
   const server = await startServer(folder, {
     command: 'kube-apiserver',
     args: (port) =>
@@ -130,7 +130,7 @@ export async function startCluster() {
     env,
     request,
     ca: tls.certificate.toString(),
-    publicKey: publicKey.export({ type: 'spki', format: 'pem' }).toString(),
+    publicKey: publicKey.export({ type: 'spki', format: 'pem' }),
     kubectl: (args: readonly string[], input?: string) => call('kubectl', args, input),
     helm: (args: readonly string[]) => call('helm', args),
     /** Creates a namespace and its `default` service account, which a controller would normally add. */

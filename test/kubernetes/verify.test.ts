@@ -199,7 +199,7 @@ it('sets up the auth methods with --setup, and never overwrites a configuration'
 it('repairs a deleted binding and outdated keys with --reconfigure, after a confirmation', async () => {
   await cluster.request('DELETE', '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/plenum-vault-auth')
   const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-  const body = { jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' }).toString()] }
+  const body = { jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })] }
   await vault.request('POST', 'auth/own-jwt/config', { body })
   await vault.request('POST', 'auth/admin-jwt/config', { body })
   const unconfirmed = await run([...HELM, '--setup', '--reconfigure', '--kubectl'])

@@ -336,7 +336,7 @@ describe('secret IDs', () => {
     const { id, accessor } = await issue(role)
     const fields = by === 'secret-id' ? { secret_id: id } : { secret_id_accessor: accessor }
     // A DELETE request has no body, so its parameters go in the query string.
-    const [query, body] = method === 'DELETE' ? [`?${new URLSearchParams(fields as never)}`, undefined] : ['', fields]
+    const [query, body] = method === 'DELETE' ? [`?${new URLSearchParams(fields)}`, undefined] : ['', fields]
     const path = `auth/${mount}/${role}/${by}/destroy${query}`
     expect((await vault.request(method, path, body === undefined ? {} : { body })).status).toBe(204)
     expect(told(await login(role, id))).toEqual([400, { errors: ['invalid role or secret ID'] }])

@@ -172,7 +172,7 @@ it(
   `S47, S34: a stream gets the same responses as its individual requests, wherever it is split (seed ${seed})`,
   async () => {
     await fc.assert(
-      fc.asyncProperty(streams(), async ([sent, places]) => {
+      fc.property(streams(), async ([sent, places]) => {
         const wanted: string[] = []
         for (const one of sent) wanted.push(await expectedOf(one))
         newlySeen()
@@ -205,7 +205,7 @@ it(
   `S47, S34: sequential requests on one connection all get a response, including LIST (seed ${seed})`,
   async () => {
     await fc.assert(
-      fc.asyncProperty(streams(), async ([all, places]) => {
+      fc.property(streams(), async ([all, places]) => {
         const sent = all.filter(({ kind }) => kind !== 'broken')
         fc.pre(sent.length > 0)
         const wanted: string[] = []

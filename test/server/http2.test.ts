@@ -2,15 +2,17 @@
  * Tests HTTP/2 on a TLS listener. It serves the same API as HTTP/1.1, on the same port and with the same limits (S47).
  */
 import { spawnSync } from 'node:child_process'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { type ClientHttp2Session, connect, constants, type OutgoingHttpHeaders } from 'node:http2'
 import { request as http1Request } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { connect as secureConnect } from 'node:tls'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { connect as secureConnect, type TLSSocket } from 'node:tls'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { LogicalError } from '../../src/server/logical/index.ts'
 import { type EmbeddedServer, startServer, type Listener } from '../../src/server/index.ts'
+import { sealStatus, VaultClient } from '../../src/vault/index.ts'
 import { certify, type TestCertificate } from '../support/certificate.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-http2-'))
@@ -177,6 +179,18 @@ describe('HTTP/2', () => {
       request.end()
     })
     expect(status).toEqual([200, '1.1'])
+  })
+
+  it("is not negotiated by Plenum's own client, which has one request at a time on each connection", async () => {
+    const { address, token } = await start()
+    const protocols: unknown[] = []
+    const record = (message: unknown) => protocols.push((message as { socket: TLSSocket }).socket.alpnProtocol)
+    subscribe('undici:client:connected', record)
+    onTestFinished(() => void unsubscribe('undici:client:connected', record))
+    const client = new VaultClient({ address, token, caCert: certificate.toString() })
+    await sealStatus(client)
+    await client.close()
+    expect(protocols).toEqual(['http/1.1'])
   })
 
   it('is negotiated by curl', async ({ skip }) => {

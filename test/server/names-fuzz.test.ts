@@ -48,7 +48,7 @@ it(`S8: any printable name identifies exactly one secret, in KV v1 and v2 (seed 
     },
   ]
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(name, { minLength: 1, maxLength: 3, selector: (one) => one.join('/') }),
       async (names) => {
         for (const { data, list, body, forget } of kinds) {

@@ -152,7 +152,7 @@ describe('values of the wrong type', () => {
     let refused = 0
     for (const { method, path } of verbs) {
       await furnish()
-      for (const [right, wrong, text] of fc.sample(bodies, { numRuns: TRIES, seed: SEED })) {
+      for (const [right, wrong, text] of await fc.sample(bodies, { numRuns: TRIES, seed: SEED })) {
         const body = Object.fromEntries([...right, ...wrong, ...text.map((name) => [name, `${CANARY}=1`])])
         const headers = method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {}
         const answer = await send(method, path, body, headers)

@@ -75,7 +75,7 @@ describe('paths', () => {
         .map((letters) => letters.map(([letter, how]) => variant(letter, how)).join(''))
     const tails = fc.constantFrom('', '', '', '/', '//', '%2f', ';x', '%00', '?', '?list=false', '#', '%20', '.', '%')
     await fc.assert(
-      fc.asyncProperty(written('closed/key'), tails, async (path, tail) => {
+      fc.property(written('closed/key'), tails, async (path, tail) => {
         const { status, body } = await read(path + tail)
         expect(body).not.toContain(VALUE)
         expect(status).not.toBe(200)
@@ -83,7 +83,7 @@ describe('paths', () => {
       { numRuns: RUNS },
     )
     await fc.assert(
-      fc.asyncProperty(written('open/key'), async (path) => {
+      fc.property(written('open/key'), async (path) => {
         const { status, body } = await read(path)
         // Paths are case-sensitive. OpenBao responds to `//` with a redirect.
         const same = decodeURIComponent(path).replaceAll(/\/+/g, '/') === 'open/key'

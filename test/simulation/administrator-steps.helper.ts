@@ -87,9 +87,9 @@ export const ADMINISTRATOR_STEPS: Readonly<Record<string, Kind>> = {
  * this order, which a random draw rarely produces. They are not used with a real server, because all of its hubs would
  * share the administrators.
  */
-export function withAdministrator(steps: readonly Step[], seed: number): Step[] {
+export async function withAdministrator(steps: readonly Step[], seed: number): Promise<Step[]> {
   const career = ['cluster harden', 'revoke administrator', 'cluster harden']
-  const drawn = drawSteps(ADMINISTRATOR_STEPS, seed, career.length)
+  const drawn = await drawSteps(ADMINISTRATOR_STEPS, seed, career.length)
   const every = Math.ceil(steps.length / career.length)
   return steps.flatMap((step, index) => {
     const [kind, added] = [career[index / every], drawn[index / every]]

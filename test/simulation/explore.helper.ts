@@ -24,8 +24,8 @@ export async function explore(
   { tally, real, limit, shrinkMs }: Exploration,
 ): Promise<string | undefined> {
   const kinds = Object.entries(KINDS).filter(([, kind]) => real === undefined || kind.simulatedOnly === undefined)
-  const drawn = drawSteps(Object.fromEntries(kinds), seed, STEPS_PER_SEED).slice(0, limit)
-  const failure = await simulate(real === undefined ? withAdministrator(drawn, seed) : drawn, tally, real)
+  const drawn = (await drawSteps(Object.fromEntries(kinds), seed, STEPS_PER_SEED)).slice(0, limit)
+  const failure = await simulate(real === undefined ? await withAdministrator(drawn, seed) : drawn, tally, real)
   if (failure === undefined) return undefined
   const deadline = performance.now() + shrinkMs
   const shortest = await shrink(

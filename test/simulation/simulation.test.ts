@@ -24,7 +24,7 @@ async function passing(steps: Parameters<typeof fixedSteps>[0]): Promise<Tally> 
 it('maintains the invariants through a simulated year in a hub', { timeout: 900_000 }, async () => {
   const tally = new Tally()
   const ofPeople = Object.entries(KINDS).filter(([name]) => /people|person|^(?:share|pipeline)$/.test(name))
-  const failure = await simulate(drawSteps(Object.fromEntries(ofPeople), 1, 12), tally)
+  const failure = await simulate(await drawSteps(Object.fromEntries(ofPeople), 1, 12), tally)
   if (failure !== undefined) expect.fail(describeFailure(failure, 'run this test'))
   for (const seed of SEEDS) {
     const report = await explore(seed, { tally, shrinkMs: 120_000 })
@@ -74,7 +74,7 @@ it('shrinks a failure to the steps that cause it', async () => {
     if (!has(7) || !has(60)) return undefined
     return { violation: new Violation(has(31) ? 'back' : 'lost', ''), steps, log: [], output: '' }
   }
-  const first = await attempt(drawSteps(KINDS, 1, 60))
+  const first = await attempt(await drawSteps(KINDS, 1, 60))
   const { steps } = await shrink(first, attempt, () => true)
   expect(steps.map(({ serial, cut }) => [serial, cut])).toEqual([7, 31, 60].map((serial) => [serial, undefined]))
 })

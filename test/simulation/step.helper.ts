@@ -1,5 +1,5 @@
 /** Defines simulation steps and generates random sequences of them with fast-check. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Checkout } from './checkout.helper.ts'
 import type { Entry } from './hub.helper.ts'
 import type { Oracle } from './invariants.helper.ts'
@@ -104,7 +104,7 @@ export function fixedSteps(steps: readonly (readonly [kind: string, variant: num
  * Generates a random sequence that favours a few kinds of step and one entry. Bugs need several steps on the same entry
  * to show up, which a uniform mix rarely produces.
  */
-export function drawSteps(kinds: Readonly<Record<string, Kind>>, seed: number, length: number): Step[] {
+export async function drawSteps(kinds: Readonly<Record<string, Kind>>, seed: number, length: number): Promise<Step[]> {
   const chance = (percent: number) => fc.nat(99).map((roll) => roll < percent)
   const few = Math.min(5, Object.keys(kinds).length)
   const sequences = fc
@@ -129,6 +129,6 @@ export function drawSteps(kinds: Readonly<Record<string, Kind>>, seed: number, l
       }))
       return fc.array(fc.oneof(...steps), { minLength: length, maxLength: length })
     })
-  const [steps = []] = fc.sample(fc.noBias(sequences), { seed, numRuns: 1 })
+  const [steps = []] = await fc.sample(fc.noBias(sequences), { seed, numRuns: 1 })
   return steps.map((step, index) => ({ ...step, serial: index + 1 }))
 }

@@ -26,7 +26,7 @@ export async function startSealableVault(server: keyof typeof PROGRAMS, folder: 
   }
   mkdirSync(join(folder, 'data'))
   writeFileSync(join(folder, 'server.json'), JSON.stringify(config))
-  const dispatcher = new Agent({ pipelining: 0, connect: { ca: tls?.certificate } })
+  const dispatcher = new Agent({ allowH2: false, pipelining: 0, connect: { ca: tls?.certificate } })
   let [token, key] = ['', '']
   let child: Child
   const api = async (path: string, body?: object, method = body === undefined ? 'GET' : 'POST') => {

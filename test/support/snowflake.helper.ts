@@ -36,7 +36,7 @@ export function newKeyPair(passphrase?: string) {
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const encryption = passphrase === undefined ? {} : { cipher: 'aes-256-cbc', passphrase }
   return {
-    pem: String(privateKey.export({ type: 'pkcs8', format: 'pem', ...encryption })),
+    pem: privateKey.export({ type: 'pkcs8', format: 'pem', ...encryption }),
     publicKey: publicKey.export({ type: 'spki', format: 'der' }).toString('base64'),
   }
 }

@@ -1,5 +1,5 @@
 /** Generates the input that team `barges` controls: its project file, and requests made with its pipeline's role. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /**
  * Connections of team `cranes` that no file declares: one without marks, one added in the web UI, and a deleted one

@@ -17,7 +17,7 @@ export function makeIssuer(): Issuer {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url')
   return {
-    publicKey: publicKey.export({ type: 'spki', format: 'pem' }).toString(),
+    publicKey: publicKey.export({ type: 'spki', format: 'pem' }),
     token(claims) {
       const now = Math.floor(Date.now() / 1000)
       const text = `${part({ alg: 'RS256', typ: 'JWT' })}.${part({ iat: now, nbf: now, exp: now + 3600, ...claims })}`

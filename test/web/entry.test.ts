@@ -303,14 +303,14 @@ it('generates a Fernet key in the format that Airflow needs', async () => {
 
 it('checks and converts a pasted key, and offers to generate neither the key nor its passphrase', async () => {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-  const pem = String(privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  const pem = privateKey.export({ type: 'pkcs8', format: 'pem' })
   await hub.write('connections/lake', { conn_type: 'snowflake', password: CANARY, extra: { account: 'acme' } })
   await applyHub(hub.open(), AGREEING)
   const person = await as('edit', 'connections/lake')
   const generate = person.page.getByRole('button', { name: /^Generate/ })
   await person.sees('Snowflake')
   expect(await generate.count()).toBe(1)
-  await person.field('Private key').fill(String(publicKey.export({ type: 'spki', format: 'pem' })))
+  await person.field('Private key').fill(publicKey.export({ type: 'spki', format: 'pem' }))
   await person.press('Review changes')
   await person.sees('is a public key')
   await person.page.keyboard.press('Escape')

@@ -21,8 +21,7 @@ import { connectionFrom, envNameOf } from './formats.ts'
 
 /** `field` is set for an environment variable. Its `data` has only that field. */
 type Outcome =
-  | { readonly entry: Entry; readonly data: JsonObject; readonly field?: string }
-  | { readonly leftOut: string }
+  { readonly entry: Entry; readonly data: JsonObject; readonly field?: string } | { readonly leftOut: string }
 export type PastedLine = { readonly line: number; readonly name: string } & Outcome
 
 /**

@@ -4,7 +4,7 @@
 #   docker compose -f services/compose.yaml up
 services:
   sign-order:
-    image: node:22.12.0-alpine
+    image: node:26.15.1-alpine
     command: [node, /services/sign-order.mjs]
     env_file: ../.plenum/trading.env
     volumes:

@@ -17,7 +17,7 @@ def main() -> None:
         otherwise = "unset it" if chosen else "reinstall Plenum with its dependencies"
         sys.exit(
             f"error: cannot start {node}: {error.strerror}\n"
-            f"  hint: set PLENUM_NODE to the path of Node 20.19 or newer, or {otherwise}"
+            f"  hint: set PLENUM_NODE to the path of Node 26 or newer, or {otherwise}"
         )
 
 

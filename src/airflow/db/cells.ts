@@ -45,8 +45,7 @@ export function rawRow(
 }
 
 type Cell =
-  | { readonly kind: 'value'; readonly value: Columns[string] }
-  | { readonly kind: 'bytes'; readonly digest: string }
+  { readonly kind: 'value'; readonly value: Columns[string] } | { readonly kind: 'bytes'; readonly digest: string }
 
 function cellValue(name: string, cell: unknown, decode: Decode): Cell {
   if (cell === null || cell === undefined) return { kind: 'value', value: null }

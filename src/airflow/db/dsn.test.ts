@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -143,11 +143,11 @@ describe('parseDsn', () => {
     expect(parseDsn(sensitive('postgresql://h/d'), { schema: '' }).schema).toBeUndefined()
   })
 
-  it('parses any URL that SQLAlchemy writes', () => {
+  it('parses any URL that SQLAlchemy writes', async () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
     const host = fc.stringMatching(/^[a-z][a-z0-9.-]{0,20}$/)
     const port = fc.integer({ min: 1, max: 65_535 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         text,
         text,
@@ -169,9 +169,9 @@ describe('parseDsn', () => {
     )
   })
 
-  it('never shows any part of an unencoded password', () => {
+  it('never shows any part of an unencoded password', async () => {
     const password = fc.string({ unit: 'grapheme-ascii', maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(password, password, (left, right) => {
         const url = `postgresql://u:${left}\u00a7${right}@db/airflow`
         const error = ((): unknown => {

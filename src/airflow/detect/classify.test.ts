@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { type Classification, classifyName } from './index.ts'
@@ -54,9 +54,9 @@ describe('classifyName', () => {
     expect(classifyName(name, sensitive(value)).kind).toBe(kind)
   })
 
-  it('never includes part of the value in its reason', () => {
+  it('never includes part of the value in its reason', async () => {
     const value = fc.string({ minLength: 8, maxLength: 40, unit: fc.constantFrom(...'QZXJ0123456789#') })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ maxLength: 12 }), value, (name, clear) => {
         expect(classifyName(name, sensitive(clear)).because).not.toContain(clear)
       }),

@@ -1,4 +1,4 @@
-/** Helpers for grouping items by key. The built-in `Map.groupBy` requires Node 21. */
+/** Helpers for grouping items by key. */
 
 export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   const list = lists.get(key)
@@ -6,9 +6,7 @@ export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   else list.push(value)
 }
 
-/** Groups items by key, preserving the order of `items` both across and within groups. */
+/** `Map.groupBy`, with a type that says that no group is empty. */
 export function groupBy<K, V>(items: Iterable<V>, keyOf: (item: V) => K): Map<K, [V, ...V[]]> {
-  const groups = new Map<K, V[]>()
-  for (const item of items) append(groups, keyOf(item), item)
-  return groups as Map<K, [V, ...V[]]>
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<K, [V, ...V[]]>
 }

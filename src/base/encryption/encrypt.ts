@@ -10,8 +10,7 @@ import { ageKeysIn, loadOpenPgp, pgpKeysIn, readKeyBytes, RecipientError } from 
  * to display.
  */
 export type Recipient =
-  | { readonly kind: 'age'; readonly id: string }
-  | { readonly kind: 'pgp'; readonly id: string; readonly key: Key }
+  { readonly kind: 'age'; readonly id: string } | { readonly kind: 'pgp'; readonly id: string; readonly key: Key }
 
 /**
  * Reads the recipients from `given`: an age public key (`age1…`), a file of such keys, or a file of public PGP keys.

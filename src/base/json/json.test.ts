@@ -34,8 +34,8 @@ function limitOf(text: string, limits: Partial<JsonLimits> = {}): keyof JsonLimi
 }
 
 describe('parseJson against JSON.parse', () => {
-  it('parses what JSON.parse parses', () => {
-    fc.assert(
+  it('parses what JSON.parse parses', async () => {
+    await fc.assert(
       fc.property(fc.json({ maxDepth: 5 }), fc.constantFrom(0, 1, '\t'), (text, indent) => {
         const document = JSON.stringify(JSON.parse(text), null, indent)
         const mine = JSON.stringify(parseJson(document), (_, value: unknown) =>
@@ -46,13 +46,13 @@ describe('parseJson against JSON.parse', () => {
     )
   })
 
-  it('rejects what JSON.parse rejects, for documents with one character changed', () => {
+  it('rejects what JSON.parse rejects, for documents with one character changed', async () => {
     const broken = fc.tuple(
       fc.json({ maxDepth: 3 }),
       fc.nat(),
       fc.constantFrom('', '"', '\\', ',', ':', '{', '}', '[', ']', '0', '-', '.', 'e', 'x', '\n', '\u0000'),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(broken, ([text, place, change]) => {
         const at = place % (text.length + 1)
         const document = text.slice(0, at) + change + text.slice(at + 1)
@@ -89,9 +89,9 @@ describe('numbers', () => {
     },
   )
 
-  it('preserves the text of every number', () => {
+  it('preserves the text of every number', async () => {
     const digits = fc.stringMatching(/^-?(0|[1-9][0-9]{0,20})(\.[0-9]{1,20})?([eE][+-]?[0-9]{1,3})?$/)
-    fc.assert(
+    await fc.assert(
       fc.property(digits, (text) => {
         expect(stringifyJson(parseJson(`[${text}]`))).toBe(`[${text}]`)
       }),
@@ -139,16 +139,16 @@ describe('long strings with escapes', () => {
   )
   const long = fc.array(pieces, { minLength: 200, maxLength: 600, size: 'max' }).map((all) => all.join(''))
 
-  it('are parsed as JSON.parse parses them', () => {
-    fc.assert(
+  it('are parsed as JSON.parse parses them', async () => {
+    await fc.assert(
       fc.property(long, (text) => {
         expect(parseJson(`["${text}"]`)).toEqual(JSON.parse(`["${text}"]`))
       }),
     )
   })
 
-  it('are rejected at the invalid character, like short strings', () => {
-    fc.assert(
+  it('are rejected at the invalid character, like short strings', async () => {
+    await fc.assert(
       fc.property(long, fc.constantFrom('\\x', '\\u12g4', '\n', '\u0000'), long, (before, wrong, after) => {
         const from = before.length + 1
         expect(refusedAt(`"${before}${wrong}${after}"`)).toBeGreaterThanOrEqual(from)
@@ -166,9 +166,9 @@ describe('long strings with escapes', () => {
 })
 
 describe('stringifyJson', () => {
-  it('writes what JSON.stringify writes', () => {
+  it('writes what JSON.stringify writes', async () => {
     // Round-trip through JSON first, so that -0 becomes 0 and `__proto__` becomes a plain key.
-    fc.assert(
+    await fc.assert(
       fc.property(fc.json(), (text) => {
         const value: unknown = JSON.parse(text)
         expect(stringifyJson(value as JsonValue)).toBe(JSON.stringify(value))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { canonicalJson, exactJsonText, exactNumberText, type Json, parseExactJson } from './index.ts'
 
@@ -7,8 +7,8 @@ it('numbers are written as they were read', () => {
   expect(exactJsonText(parseExactJson(text))).toBe(text)
 })
 
-it('values from JSON.parse are written as by JSON.stringify', () => {
-  fc.assert(
+it('values from JSON.parse are written as by JSON.stringify', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       expect(exactJsonText(value as Json)).toBe(JSON.stringify(value))
     }),

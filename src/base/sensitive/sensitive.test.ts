@@ -1,5 +1,5 @@
 import { format, inspect } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { canonicalJson, fingerprint, fingerprintKey, type Json, redactor, sensitive } from './index.ts'
 
@@ -27,8 +27,8 @@ describe('fingerprint', () => {
   const key = fingerprintKey(Buffer.alloc(32, 7))
   const json = fc.jsonValue() as fc.Arbitrary<Json>
 
-  it('is equal if and only if the JSON is equal', () => {
-    fc.assert(
+  it('is equal if and only if the JSON is equal', async () => {
+    await fc.assert(
       fc.property(json, json, (a, b) => {
         const same = canonicalJson(a) === canonicalJson(b)
         expect(fingerprint(sensitive(a), key) === fingerprint(sensitive(b), key)).toBe(same)

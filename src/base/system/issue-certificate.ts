@@ -63,7 +63,7 @@ export async function issueDevPair(options: DevPairOptions, days = 365): Promise
 /** Generates a private key and returns it as PKCS #8 PEM. */
 export function newKey(): string {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: EC.namedCurve })
-  return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
+  return privateKey.export({ type: 'pkcs8', format: 'pem' })
 }
 
 export async function issueCa(order: Omit<CertificateRequestOptions, 'names'>): Promise<CertificateAuthority> {

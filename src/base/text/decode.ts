@@ -68,8 +68,8 @@ function hasBom(bytes: Uint8Array, mark: readonly number[]): boolean {
 }
 
 /**
- * The Windows-1252 characters for bytes 0x80 to 0x9F, five of which are unassigned. The table is needed because
- * TextDecoder in some Node versions, including 20.18.3 to 20.20, decodes these bytes as control characters.
+ * The Windows-1252 characters for bytes 0x80 to 0x9F, five of which are unassigned. TextDecoder would turn those
+ * five into control characters, and so hide that the file has another encoding.
  */
 const FROM_80 = '€\uFFFD‚ƒ„…†‡ˆ‰Š‹Œ\uFFFDŽ\uFFFD\uFFFD‘’“”•–—˜™š›œ\uFFFDžŸ'
 

@@ -5,9 +5,9 @@ import { ApplyError } from './errors.ts'
 import { generateValue } from './generate.ts'
 
 describe('generateValue', () => {
-  it('uses the requested length and characters', () => {
+  it('uses the requested length and characters', async () => {
     const alphabet = fc.uniqueArray(fc.string({ unit: 'grapheme-ascii', minLength: 1, maxLength: 1 }), { minLength: 2 })
-    fc.assert(
+    await fc.assert(
       fc.property(alphabet, fc.integer({ min: 1, max: 99 }), (characters, length) => {
         const made = generateValue({ length, alphabet: characters.join('') }, randomBytes).reveal()
         expect(made).toHaveLength(length)

@@ -1,6 +1,6 @@
 /** Reads Vault's current state for planning, and executes plans. */
 export { type ApplyOptions, applyPlan } from './apply.ts'
-export { readAppliedCatalog, readCatalog } from './applied-catalog.ts'
+export { readCatalog } from './applied-catalog.ts'
 export { ApplyError } from './errors.ts'
 export { AUTH_DESCRIPTION, enableKvMount, maxLeaseTtlOf, MOUNT_DESCRIPTION } from './write-settings.ts'
 export { isMarkedPolicy, listHubPolicies } from './read-access.ts'

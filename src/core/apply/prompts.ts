@@ -31,8 +31,7 @@ export interface PromptOptions {
 
 /** The entered and recovered values of one entry, or the error that prevented getting them. */
 export type Answers =
-  | { readonly kind: 'answers'; readonly byField: Values }
-  | { readonly kind: 'failed'; readonly error: unknown }
+  { readonly kind: 'answers'; readonly byField: Values } | { readonly kind: 'failed'; readonly error: unknown }
 
 export const NO_QUESTIONS: Answers = { kind: 'answers', byField: new Map() }
 

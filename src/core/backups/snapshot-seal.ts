@@ -79,7 +79,7 @@ async function storedValue({ name, server }: Source, snapshot: Buffer, wanted: s
     return raft && entry && protobufField(raft.state.subarray(entry.keyEnd, entry.end), 2)
   }
   let value: Uint8Array | undefined
-  await readSnapshot(new Blob([snapshot]).stream(), async (entries) => {
+  await readSnapshot(ReadableStream.from([snapshot]), async (entries) => {
     value ??= entries.find(({ key }) => key === wanted)?.value
   })
   return value && Buffer.from(value)

@@ -254,9 +254,7 @@ async function jwtConfig(kubectl: Kubectl): Promise<MethodConfig> {
   const keys = KEYS.safeParse(await get('/openid/v1/jwks')).data?.keys
   if (issuer === undefined || keys === undefined)
     throw refused(`the cluster of context ${kubectl.context} does not publish an OIDC issuer and signing keys`)
-  const pems = keys.map((key) =>
-    createPublicKey({ key, format: 'jwk' }).export({ type: 'spki', format: 'pem' }).toString(),
-  )
+  const pems = keys.map((key) => createPublicKey({ key, format: 'jwk' }).export({ type: 'spki', format: 'pem' }))
   return {
     about: `the issuer ${issuer} of context ${kubectl.context}`,
     config: sensitive({ oidc_discovery_url: issuer, bound_issuer: issuer }),

@@ -66,8 +66,8 @@ const situation = fc.record({ desired, target, overwrite: fc.boolean() })
 
 function checkEach(
   check: (at: { desired: Desired[]; target: SimulatedTarget; plan: Plan; overwrite: boolean }) => void,
-): void {
-  fc.assert(
+): Promise<void> {
+  return fc.assert(
     fc.property(situation, ({ desired, target: entries, overwrite }) => {
       const target = new SimulatedTarget(entries)
       check({ desired, target, plan: makePlan(desired, target.actual(desired), { ...OPTIONS, overwrite }), overwrite })
@@ -77,8 +77,8 @@ function checkEach(
 }
 
 describe('every plan', () => {
-  it('leaves nothing to change once it is applied', () => {
-    checkEach(({ desired, target, plan, overwrite }) => {
+  it('leaves nothing to change once it is applied', async () => {
+    await checkEach(({ desired, target, plan, overwrite }) => {
       target.executePlan(plan, desired)
       const again = makePlan(desired, target.actual(desired), { ...OPTIONS, overwrite })
       expect(again.changes).toEqual([])
@@ -86,8 +86,8 @@ describe('every plan', () => {
     })
   })
 
-  it('is empty when Vault matches the declarations', () => {
-    checkEach(({ desired, target }) => {
+  it('is empty when Vault matches the declarations', async () => {
+    await checkEach(({ desired, target }) => {
       const overwriting = makePlan(desired, target.actual(desired), { ...OPTIONS, overwrite: true })
       fc.pre(overwriting.blocked.length === 0 && overwriting.missing.length === 0)
       target.executePlan(overwriting, desired)
@@ -95,23 +95,23 @@ describe('every plan', () => {
     })
   })
 
-  it('is byte-for-byte identical for the same inputs in any order', () => {
-    checkEach(({ desired, target, plan, overwrite }) => {
+  it('is byte-for-byte identical for the same inputs in any order', async () => {
+    await checkEach(({ desired, target, plan, overwrite }) => {
       const again = makePlan([...desired].reverse(), target.actual(desired).reverse(), { ...OPTIONS, overwrite })
       expect(JSON.stringify(again)).toBe(JSON.stringify(plan))
     })
   })
 
-  it('never contains or prints a value', () => {
-    checkEach(({ plan }) => {
+  it('never contains or prints a value', async () => {
+    await checkEach(({ plan }) => {
       for (const text of [JSON.stringify(plan), renderPlan(plan, RENDER), JSON.stringify(planDocument(plan))]) {
         expect(text).not.toContain('planted')
       }
     })
   })
 
-  it('is ordered by kind, then by address, with deletions last', () => {
-    checkEach(({ plan }) => {
+  it('is ordered by kind, then by address, with deletions last', async () => {
+    await checkEach(({ plan }) => {
       const keys = plan.changes.map(({ action, kind, address }) => {
         const rank = KINDS.findIndex((one) => one === kind)
         return action === 'delete' ? `2 ${9 - rank} ${address}` : `1 ${rank} ${address}`
@@ -120,8 +120,8 @@ describe('every plan', () => {
     })
   })
 
-  it('never deletes or overwrites resources that this hub did not create, unless asked to', () => {
-    checkEach(({ plan, target, overwrite }) => {
+  it('never deletes or overwrites resources that this hub did not create, unless asked to', async () => {
+    await checkEach(({ plan, target, overwrite }) => {
       fc.pre(!overwrite)
       const taken = plan.changes.filter(({ action }) => action === 'delete' || action === 'update')
       const marks = taken.map(({ kind, address }) => {

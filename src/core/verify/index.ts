@@ -6,7 +6,7 @@
  */
 export { type ArrivalFinding, type ArrivalOutcome, type ExpectedObject, verifyImportedEntries } from './arrival.ts'
 export type { VerifyReport } from './findings.ts'
-export { findingLines, problemsOf, problemTable, renderVerify, verifyDocument, verifySummaryLines } from './render.ts'
+export { findingLines, problemTable, renderVerify, verifyDocument, verifySummaryLines } from './render.ts'
 export {
   explainRefusedLogin,
   type LoginFacts,

@@ -104,7 +104,8 @@ class ExecAgent extends Agent {
     const { program, env } = this.#docker
     const args = ['exec', '--interactive', this.#container, 'sh', '-c', RELAY]
     const exec = spawn(program, args, { env, stdio: ['pipe', 'pipe', 'ignore'] })
-    const connection = Duplex.from({ readable: exec.stdout, writable: exec.stdin })
+    // Node documents this pair of streams, but its types allow only web streams.
+    const connection = Duplex.from({ readable: exec.stdout, writable: exec.stdin } as never)
     exec.on('error', (error) => connection.destroy(error))
     // The agent calls these methods of a TCP socket on the connections that it keeps.
     const ignore = (): Duplex => connection

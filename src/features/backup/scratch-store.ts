@@ -20,7 +20,7 @@ type Work<T> = (client: VaultClient) => Promise<T>
 
 export async function withScratchStore<T>(hub: OpenHub, fetched: Fetched, keys: BackupKeys, work: Work<T>): Promise<T> {
   const batches: Content[] = []
-  await readSnapshot(new Blob([fetched.snapshot]).stream(), async (entries) => void batches.push(entries))
+  await readSnapshot(ReadableStream.from([fetched.snapshot]), async (entries) => void batches.push(entries))
   return serve(batches.flat(), fetched.backup, () => keyOf(hub, fetched, keys), work)
 }
 

@@ -52,8 +52,7 @@ export type CleanUpEvent =
   | { readonly kind: 'planned'; readonly plan: FinishPlan; readonly services: readonly ServiceReader[] }
 
 export type CleanUpQuestion =
-  | { readonly kind: 'continue'; readonly id: string }
-  | { readonly kind: 'execute'; readonly plan: FinishPlan }
+  { readonly kind: 'continue'; readonly id: string } | { readonly kind: 'execute'; readonly plan: FinishPlan }
 
 export interface CleanUpOptions extends OperationOptions {
   readonly source: ImportSource

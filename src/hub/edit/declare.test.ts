@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type DeclaredAddition, declareEntries, HubEditError } from '../index.ts'
 import { EXAMPLE, HEAD, load, loaded } from '../hub-text.helper.ts'
@@ -364,8 +364,8 @@ const style: fc.Arbitrary<Style> = fc.record({
   end: fc.constantFrom('', '\n', '\n\n# the end\n', '\n...\n'),
 })
 
-it('adds any ids to any layout without removing text, and the hub has both old and new entries', () => {
-  fc.assert(
+it('adds any ids to any layout without removing text, and the hub has both old and new entries', async () => {
+  await fc.assert(
     fc.property(tree, style, fc.array(addition, { minLength: 1, maxLength: 8 }), (there, how, wanted) => {
       const before = written(there, how)
       const entries = wanted.map(
@@ -390,8 +390,8 @@ it('adds any ids to any layout without removing text, and the hub has both old a
   )
 })
 
-it('creates a new file that loads, for any ids', () => {
-  fc.assert(
+it('creates a new file that loads, for any ids', async () => {
+  await fc.assert(
     fc.property(fc.array(addition, { minLength: 1, maxLength: 5 }), (wanted) => {
       const entries = wanted.map(
         ({ kind, name, project }): DeclaredAddition => ({

@@ -36,7 +36,7 @@ describe('hashing', () => {
     )
   })
 
-  it('S11: leaves no string of any document in plaintext, and preserves its shape', () => {
+  it('S11: leaves no string of any document in plaintext, and preserves its shape', async () => {
     const hasher = createHasher(salt)
     const secret = fc.string({ unit: fc.constantFrom('Q', 'Z', 'ß', '"', '\\', '\n'), minLength: 3, maxLength: 12 })
     const { document } = fc.letrec<{ document: JsonValue }>((tie) => ({
@@ -51,7 +51,7 @@ describe('hashing', () => {
         fc.dictionary(fc.constantFrom('k', 'l', 'm'), tie('document'), { maxKeys: 3 }) as fc.Arbitrary<JsonObject>,
       ),
     }))
-    fc.assert(
+    await fc.assert(
       fc.property(document, fc.boolean(), (value, raw) => {
         const text = stringifyJson(value)
         const hashed = hasher.json(raw ? new RawJson(text, parseJson) : value)

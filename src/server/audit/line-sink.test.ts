@@ -135,7 +135,7 @@ describe('a line sink', () => {
       maxLength: 6,
     })
     await fc.assert(
-      fc.asyncProperty(turns, async (turns) => {
+      fc.property(turns, async (turns) => {
         const to = device()
         const sink = createLineSink(to)
         const stored: string[] = []

@@ -9,9 +9,9 @@ const segment = fc
   .string({ unit: 'grapheme', minLength: 1, maxLength: 80 })
   .filter((text) => text.isWellFormed() && !text.includes('/'))
 
-it('encrypts any name with AES-256-CTR under a synthetic IV', () => {
+it('encrypts any name with AES-256-CTR under a synthetic IV', async () => {
   const names = new Names(keyring)
-  fc.assert(
+  await fc.assert(
     fc.property(segment, segment, (folder, name) => {
       const path = `${folder}/${name}`
       const stored = Buffer.from(names.storedKey(path).split('/').at(-1) ?? '', 'base64url')
@@ -34,9 +34,9 @@ it('propagates the counter carry across bytes', () => {
   }
 })
 
-it('decrypts a name with and without its cache', () => {
+it('decrypts a name with and without its cache', async () => {
   const names = new Names(keyring)
-  fc.assert(
+  await fc.assert(
     fc.property(segment, segment, (folder, name) => {
       const prefix = names.storedPrefix(`${folder}/`)
       const stored = names.storedKey(`${folder}/${name}`).slice(prefix.length)

@@ -12,7 +12,7 @@
  * Visible on disk: the number of entries in a folder, and the length and depth of each name. The barrier cannot detect
  * that a name or an entry was deleted.
  */
-import { type Cipher, createCipheriv, timingSafeEqual } from 'node:crypto'
+import { type Cipheriv, createCipheriv, timingSafeEqual } from 'node:crypto'
 import QuickLRU from 'quick-lru'
 import { HmacKey } from '../../base/sensitive/hmac.ts'
 import { corrupt } from './errors.ts'
@@ -31,7 +31,7 @@ const MAX_CACHED_PATH_LENGTH = 256
 export class Names {
   readonly #macKey: HmacKey
   /** One block cipher shared by all names, because creating a cipher takes longer than encrypting a name. */
-  readonly #blocks: Cipher
+  readonly #blocks: Cipheriv
   /** Maps plaintext paths to storage keys. Neither has a trailing slash. */
   readonly #stored = newCache()
   /** Maps storage keys to the last segment of the plaintext path. Used for listing. */

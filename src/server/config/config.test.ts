@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseAddress, readServerConfig, type ServerConfig } from './index.ts'
 
@@ -199,7 +199,7 @@ describe('configuration problems', () => {
     ])
   })
 
-  it('never cause an exception, for any input', () => {
+  it('never cause an exception, for any input', async () => {
     const pieces = [
       'listener',
       'storage',
@@ -216,7 +216,7 @@ describe('configuration problems', () => {
       'true',
     ]
     const text = fc.array(fc.oneof(fc.constantFrom(...pieces), fc.string({ maxLength: 4 }))).map((all) => all.join(' '))
-    fc.assert(
+    await fc.assert(
       fc.property(text, (source) => {
         expect(['config', 'problems']).toContain(readServerConfig(source).kind)
       }),

@@ -65,9 +65,9 @@ describe("the server's clock", () => {
     expect(now()).toBe(START + 100)
   })
 
-  it('never runs backwards or slower than real time, however the system clock is adjusted', () => {
+  it('never runs backwards or slower than real time, however the system clock is adjusted', async () => {
     const step = fc.oneof(fc.constant(0), fc.integer({ min: -400 * 24 * HOUR, max: 400 * 24 * HOUR }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer({ min: 0, max: 10 * HOUR }), step), { maxLength: 30 }), (changes) => {
         const { now, pass } = world()
         let before = now()

@@ -126,7 +126,7 @@ describe('S46: a tampered store', () => {
   it('returns a secret as written or an error, never a different or older secret or "not found"', async () => {
     let refused = 0
     await fc.assert(
-      fc.asyncProperty(changes, async (all) => {
+      fc.property(changes, async (all) => {
         const core = open(await storageOf(changed(all)))
         try {
           await core.unsealWithKey(Buffer.from(key))

@@ -28,7 +28,7 @@ describe('X-Vault-Wrap-TTL', () => {
     expect(() => parseWrapTtl(header)).toThrow(new RegExp(`^${text}$`))
   })
 
-  it('S10, S34: parses any input to non-negative whole seconds, or a 400 that does not echo it', () => {
+  it('S10, S34: parses any input to non-negative whole seconds, or a 400 that does not echo it', async () => {
     const mark = 'Zq7'
     const headers = fc.oneof(
       fc.string({ unit: 'binary' }),
@@ -36,7 +36,7 @@ describe('X-Vault-Wrap-TTL', () => {
         .array(fc.constantFrom('-', '+', ' ', '1', '60', 's', 'm', '.5', '99999999999'), { maxLength: 8 })
         .map((all) => all.join('')),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(headers, fc.boolean(), (text, marked) => {
         try {
           const seconds = parseWrapTtl(marked ? text + mark : text)

@@ -71,8 +71,8 @@ function byTheBook(text: string): string | undefined {
 }
 
 describe('S8: the path of a request', () => {
-  it('is decoded once and has its slashes collapsed, on both the fast and the slow path', () => {
-    fc.assert(
+  it('is decoded once and has its slashes collapsed, on both the fast and the slow path', async () => {
+    await fc.assert(
       fc.property(raw, (text) => {
         const found = canonicalPath(`/v1/${text}`)
         expect(found.kind === 'path' ? found.path : undefined).toBe(byTheBook(text))
@@ -81,8 +81,8 @@ describe('S8: the path of a request', () => {
     )
   })
 
-  it('is canonical: any percent-encoding of it yields the same path', () => {
-    fc.assert(
+  it('is canonical: any percent-encoding of it yields the same path', async () => {
+    await fc.assert(
       fc.property(raw, fc.func(fc.nat(2)), (text, how) => {
         const found = canonicalPath(`/v1/${text}`)
         fc.pre(found.kind === 'path')
@@ -98,8 +98,8 @@ describe('S8: the path of a request', () => {
     )
   })
 
-  it('S7: has no dot or empty segments, and no invisible characters', () => {
-    fc.assert(
+  it('S7: has no dot or empty segments, and no invisible characters', async () => {
+    await fc.assert(
       fc.property(raw, (text) => {
         const found = canonicalPath(`/v1/${text}`)
         if (found.kind === 'refused') return

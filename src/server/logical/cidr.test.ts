@@ -70,8 +70,8 @@ describe('bound CIDRs', () => {
     expect(cidrsWithin(['10.0.0.1'], [])).toBe(false)
   })
 
-  it('normalization is idempotent and preserves the meaning', () => {
-    fc.assert(
+  it('normalization is idempotent and preserves the meaning', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.ipV4Extended(), fc.ipV6(), fc.ipV4()), fc.nat(128), (address, length) => {
         const bits = address.includes(':') ? 128 : 32
         const text = `${address}/${length % (bits + 1)}`

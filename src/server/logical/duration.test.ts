@@ -44,8 +44,8 @@ describe('durations from arbitrary input', () => {
     },
   )
 
-  it('are the sum of their parts', () => {
-    fc.assert(
+  it('are the sum of their parts', async () => {
+    await fc.assert(
       fc.property(parts, (all) => {
         const sum = all.reduce((total, [count, unit]) => total + BigInt(count) * NANOSECONDS[unit], 0n)
         const seconds = parseDurationSeconds(all.map(([count, unit]) => `${count}${unit}`).join(''))
@@ -55,8 +55,8 @@ describe('durations from arbitrary input', () => {
     )
   })
 
-  it('round-trip through formatting and parsing', () => {
-    fc.assert(
+  it('round-trip through formatting and parsing', async () => {
+    await fc.assert(
       fc.property(fc.nat(9_223_372_036), (seconds) => {
         for (const text of [goDuration(seconds), shortDuration(seconds), String(seconds)])
           expect(parseDurationSeconds(text)).toBe(seconds)
@@ -64,12 +64,12 @@ describe('durations from arbitrary input', () => {
     )
   })
 
-  it('S34: parse to either a non-negative number or undefined', () => {
+  it('S34: parse to either a non-negative number or undefined', async () => {
     const soup = fc.array(
       fc.constantFrom('1', '0', '.', '-', '+', 'e', 'h', 'm', 's', 'd', 'ms', 'µs', ' ', '9'.repeat(12), 'NaN'),
       { maxLength: 12 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string({ unit: 'binary' }),

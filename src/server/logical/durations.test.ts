@@ -23,9 +23,9 @@ describe('durations', () => {
     expect(lately.deviation).toBeCloseTo(Math.sqrt(1.25), 10)
   })
 
-  it('have quantiles accurate to about 2.5% for any input', () => {
+  it('have quantiles accurate to about 2.5% for any input', async () => {
     const ms = fc.double({ min: 0.001, max: 90_000, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(ms, { minLength: 1, maxLength: 300 }), fc.constantFrom(0.5, 0.9, 0.99), (times, share) => {
         const sorted = [...times].sort((a, b) => a - b)
         const exact = sorted[Math.ceil(share * sorted.length) - 1] ?? Number.NaN

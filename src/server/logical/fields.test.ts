@@ -144,8 +144,8 @@ describe('request fields', () => {
     expect(error.clientText).not.toContain('planted')
   })
 
-  it('every safe integer round-trips through its string form', () => {
-    fc.assert(
+  it('every safe integer round-trips through its string form', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (n) => {
         expect([intField(data(String(n)), 'x'), intField(data(n), 'x')]).toEqual([n, n])
       }),

@@ -10,7 +10,6 @@ export {
   unsupportedOperation,
   unsupportedPath,
   upgrading,
-  wrapped,
 } from './errors.ts'
 export type {
   ByteStream,

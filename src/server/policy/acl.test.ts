@@ -17,11 +17,11 @@ function decide(policies: readonly Policy[], path: string, operation: AccessRequ
 }
 
 describe('an ACL', () => {
-  it('does not depend on the order of the policies', () => {
+  it('does not depend on the order of the policies', async () => {
     const shuffled = anyPolicies.chain((policies) =>
       fc.tuple(fc.constant(policies), fc.shuffledSubarray(policies, { minLength: policies.length })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, request, ([policies, other], asked) => {
         expect(compileAcl(other).authorize(asked)).toEqual(compileAcl(policies).authorize(asked))
         expect(compileAcl(other).capabilitiesOn(asked.path)).toEqual(compileAcl(policies).capabilitiesOn(asked.path))
@@ -30,8 +30,8 @@ describe('an ACL', () => {
     )
   })
 
-  it('never allows more when a deny is added', () => {
-    fc.assert(
+  it('never allows more when a deny is added', async () => {
+    await fc.assert(
       fc.property(anyPolicies, patternText, request, (policies, path, asked) => {
         const denied = [...policies, parsePolicy('deny', ruleText(path, ['deny']))]
         const after = compileAcl(denied).authorize(asked).allowed
@@ -41,8 +41,8 @@ describe('an ACL', () => {
     )
   })
 
-  it('shows the capabilities that it grants', () => {
-    fc.assert(
+  it('shows the capabilities that it grants', async () => {
+    await fc.assert(
       fc.property(plainPolicies, requestPath, (policies, path) => {
         const shown = compileAcl(policies).capabilitiesOn(path)
         // A path with a trailing slash is reported as a list path, because only list and scan ignore that slash.
@@ -54,8 +54,8 @@ describe('an ACL', () => {
     )
   })
 
-  it('applies the rule that an exhaustive search would choose', () => {
-    fc.assert(
+  it('applies the rule that an exhaustive search would choose', async () => {
+    await fc.assert(
       fc.property(plainPolicies, requestPath, operation, (policies, path, asked) => {
         expect(decide(policies, path, asked).allowed).toBe(chosenByHand(policies, path, asked))
       }),
@@ -101,8 +101,8 @@ describe('an ACL', () => {
 
 describe('comparePrecedence', () => {
   const pattern = patternText.map(parsePattern)
-  it('is a total order', () => {
-    fc.assert(
+  it('is a total order', async () => {
+    await fc.assert(
       fc.property(pattern, pattern, pattern, (a, b, c) => {
         const [ab, bc, ac] = [comparePrecedence(a, b), comparePrecedence(b, c), comparePrecedence(a, c)]
         expect(Math.sign(ab)).toBe(-Math.sign(comparePrecedence(b, a)) + 0)

@@ -100,12 +100,12 @@ const asked = (rules: readonly Rule[]): fc.Arbitrary<string> =>
   )
 
 describe('S5, S8: the access decision', () => {
-  it('equals that of a naive matcher that tries every rule', () => {
+  it('equals that of a naive matcher that tries every rule', async () => {
     const cases = fc
       .array(rule, { minLength: 1, maxLength: 8 })
       .chain((rules) => fc.tuple(fc.constant(rules), asked(rules)))
     let allowed = 0
-    fc.assert(
+    await fc.assert(
       fc.property(
         cases,
         fc.constantFrom(...OPERATIONS),

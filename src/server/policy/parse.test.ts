@@ -215,7 +215,7 @@ describe('the parser', () => {
   const word = fc.constantFrom(...words, ...more)
   const soup = fc.array(word, { maxLength: 40 })
 
-  it('returns a policy or throws a PolicySyntaxError for any input', () => {
+  it('returns a policy or throws a PolicySyntaxError for any input', async () => {
     const source = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
       soup.map((words) => words.join(' ')),
@@ -223,7 +223,7 @@ describe('the parser', () => {
       soup.map((words) => `{"path": ${words.join('')}}`),
       fc.json().map((json) => `{"path":${json}}`),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(source, (text) => {
         expect(['policy', 'policy-syntax']).toContain(outcomeOf(text))
       }),

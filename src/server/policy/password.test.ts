@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { generatePassword, parsePasswordPolicy, PasswordPolicyError } from './password.ts'
 
@@ -41,8 +41,8 @@ describe('parsePasswordPolicy', () => {
 })
 
 describe('generatePassword', () => {
-  it('satisfies every rule, even those unlikely to be met by chance', () => {
-    fc.assert(
+  it('satisfies every rule, even those unlikely to be met by chance', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 4, max: 100 }), fc.integer({ min: 0, max: 4 }), (length, min) => {
         const policy = parsePasswordPolicy(`length = ${length}\n${rule('abcdefghijklmnopqrstuvwxyz')}${rule('1', min)}`)
         const password = generatePassword(policy, randomBytes)

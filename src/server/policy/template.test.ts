@@ -44,9 +44,9 @@ describe('a templated path', () => {
     expect(canRead(`s/${template}*`, 's/undefined', subject)).toBe(false)
   })
 
-  it('S6: is never widened by the characters in a name', () => {
+  it('S6: is never widened by the characters in a name', async () => {
     const hostile = fc.array(fc.constantFrom('*', '+', '/', 'a', ''), { maxLength: 4 }).map((parts) => parts.join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, fc.constantFrom('name', 'metadata.m', 'aliases.acc.name'), (value, selector) => {
         const evil: TemplateSubject = {
           ...nobody,

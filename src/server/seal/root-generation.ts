@@ -66,8 +66,7 @@ export interface RootGenerationOptions {
 
 /** How the token is protected in the response. */
 type TokenProtection =
-  | { readonly kind: 'otp'; readonly otp: Buffer }
-  | { readonly kind: 'pgp'; readonly recipient: PgpRecipient }
+  { readonly kind: 'otp'; readonly otp: Buffer } | { readonly kind: 'pgp'; readonly recipient: PgpRecipient }
 
 interface Attempt {
   readonly nonce: string

@@ -15,8 +15,8 @@ function decoded(text: string): Buffer | LogicalError {
 }
 
 describe('an encoded share', () => {
-  it('is decoded from upper- or lower-case hex and from base64', () => {
-    fc.assert(
+  it('is decoded from upper- or lower-case hex and from base64', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 33 }), (bytes) => {
         const share = Buffer.from(bytes)
         expect(decodeShare(share.toString('hex'))).toEqual(share)
@@ -29,13 +29,13 @@ describe('an encoded share', () => {
     )
   })
 
-  it('S10: decodes to 16 to 33 bytes or is rejected without being echoed, for any input', () => {
+  it('S10: decodes to 16 to 33 bytes or is rejected without being echoed, for any input', async () => {
     const texts = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 80 }),
       fc.string({ unit: fc.constantFrom(...'0123456789abcdefABCDEF+/=-_ \n'), maxLength: 90 }),
       fc.base64String({ maxLength: 100 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const result = decoded(text)
         if (result instanceof LogicalError) {
@@ -57,7 +57,7 @@ describe('shares', () => {
       .record({ shares: fc.integer({ min: 2, max: 12 }), threshold: fc.integer({ min: 2, max: 12 }) })
       .filter(({ shares, threshold }) => threshold <= shares)
     await fc.assert(
-      fc.asyncProperty(splits, fc.nat(), fc.nat(), fc.nat(255), async (split, first, place, change) => {
+      fc.property(splits, fc.nat(), fc.nat(), fc.nat(255), async (split, first, place, change) => {
         const key = randomBytes(32)
         const made = await splitKey(key, split)
         // Picks `count` consecutive shares from a random start, wrapping around at the end.

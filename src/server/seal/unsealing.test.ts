@@ -56,7 +56,7 @@ describe('S34: unsealing', () => {
     const bytesOf = { right: keys, foreign: other.keys, altered }
     let opened = 0
     await fc.assert(
-      fc.asyncProperty(attempts, async (sequence) => {
+      fc.property(attempts, async (sequence) => {
         seal.sealNow()
         let given = new Set<string>()
         for (const attempt of sequence) {

@@ -173,7 +173,7 @@ describe('S46: a damaged archive is rejected', () => {
     const sealedAt = plain.indexOf('SHA256SUMS.sealed')
     let refused = 0
     await fc.assert(
-      fc.asyncProperty(fc.nat(sealedAt - 1), fc.integer({ min: 1, max: 255 }), async (at, mask) => {
+      fc.property(fc.nat(sealedAt - 1), fc.integer({ min: 1, max: 255 }), async (at, mask) => {
         const altered = Buffer.from(plain)
         altered[at] = (altered[at] ?? 0) ^ mask
         const code = await refusalOf(gzipSync(altered)).catch((error: unknown) => String(error))
@@ -263,9 +263,9 @@ describe('S46: a damaged archive is rejected', () => {
 })
 
 describe('records', () => {
-  it('round-trip regardless of chunk size', () => {
+  it('round-trip regardless of chunk size', async () => {
     const entry = fc.record({ value: fc.uint8Array({ maxLength: 50 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entry, { maxLength: 20 }), fc.integer({ min: 1, max: 40 }), (values, size) => {
         const entries = values.map(({ value }, i) => ({
           key: `k/${String(i).padStart(3, '0')}`,

@@ -18,7 +18,7 @@ describe('a list that is read in slices', () => {
   it('equals the list that is read at once', async () => {
     const name = fc.stringMatching(/^[a-c\-0é\u{10000}\uff00]{1,3}$/u)
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(
           fc.oneof(
             name,
@@ -53,9 +53,9 @@ describe('a list that is read in slices', () => {
   })
 })
 
-it('keys are sorted in byte order, with or without surrogate pairs', () => {
+it('keys are sorted in byte order, with or without surrogate pairs', async () => {
   const text = fc.oneof(fc.string(), fc.stringMatching(/^[a\ue000\uffee\u{1f600}]{0,4}$/u))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), (keys) => {
       expect(sortKeys([...keys])).toEqual([...keys].sort(compareKeys))
     }),
@@ -66,7 +66,7 @@ describe('sorting a long list in slices', () => {
   it('produces the same order as a plain sort for any keys', async () => {
     const text = fc.oneof(fc.string(), fc.stringMatching(/^[a\ue000\uffee\u{1f600}]{0,4}$/u))
     await fc.assert(
-      fc.asyncProperty(fc.array(text, { minLength: 1, maxLength: 50 }), fc.nat(9000), async (few, length) => {
+      fc.property(fc.array(text, { minLength: 1, maxLength: 50 }), fc.nat(9000), async (few, length) => {
         const keys = Array.from({ length }, (_, n) => `${few[n % few.length] ?? ''}${(n * 7919) % 1000}`)
         expect(await sortInSlices([...keys])).toEqual([...keys].sort(compareKeys))
       }),

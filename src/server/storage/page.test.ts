@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStorage } from './memory.ts'
 import { keysBelow, pageOf, scanPage } from './page.ts'
@@ -48,7 +48,7 @@ describe('a scan', () => {
     const segment = fc.stringMatching(/^[a-c\-0é\u{10000}\uff00]{1,2}$/u)
     const paths = fc.array(fc.array(segment, { minLength: 1, maxLength: 3 }).map((parts) => parts.join('/')))
     await fc.assert(
-      fc.asyncProperty(paths, fc.integer({ min: 1, max: 4 }), async (keys, limit) => {
+      fc.property(paths, fc.integer({ min: 1, max: 4 }), async (keys, limit) => {
         const list = await filled(keys)
         const expected = [...new Set(keys)].sort(compareKeys)
         expect([...keysBelow(list)]).toEqual(expected)

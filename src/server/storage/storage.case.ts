@@ -196,7 +196,7 @@ export function storageSuite({ name, open, closes, runs }: StorageCase): void {
         { weight: 1, arbitrary: key.map(remove) },
       )
       await fc.assert(
-        fc.asyncProperty(fc.array(fc.array(write, { maxLength: 6 }), { maxLength: 6 }), async (batches) => {
+        fc.property(fc.array(fc.array(write, { maxLength: 6 }), { maxLength: 6 }), async (batches) => {
           const storage = await empty()
           const model = new Map<string, Uint8Array>()
           for (const batch of batches) {

@@ -30,7 +30,7 @@ describe('batch tokens', () => {
     const { tokens } = await createTokenWorld()
     const { token } = await make(tokens, { type: 'batch' })
     const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_=+/ .'
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(token.length - 5), fc.nat(alphabet.length - 1), (at, letter) => {
         const index = at + 4
         const altered = token.slice(0, index) + alphabet.charAt(letter) + token.slice(index + 1)

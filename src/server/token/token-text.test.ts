@@ -19,10 +19,10 @@ describe('token strings', () => {
     expect(spread.size).toBe(62)
   })
 
-  it('have the requested length for any random bytes', () => {
-    fc.assert(
-      fc.property(fc.nat(100), fc.infiniteStream(fc.nat(255)), (length, bytes) => {
-        const text = base62(length, (n) => Buffer.from([...bytes.take(n)]))
+  it('have the requested length for any random bytes', async () => {
+    await fc.assert(
+      fc.property(fc.nat(100), fc.iterator(fc.nat(255), { minLength: Infinity }), (length, bytes) => {
+        const text = base62(length, (n) => Buffer.from(Array.from({ length: n }, () => bytes.next().value ?? 0)))
         expect(text).toMatch(new RegExp(`^[0-9A-Za-z]{${length}}$`))
       }),
       { numRuns: 30 },

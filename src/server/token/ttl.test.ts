@@ -11,7 +11,7 @@ function ttlOrUndefined(request: TtlRequest): number | undefined {
 }
 
 describe('TTL arithmetic (see vectors.test.ts for the test vectors)', () => {
-  it('never returns less than a second or more than the mount allows', () => {
+  it('never returns less than a second or more than the mount allows', async () => {
     const seconds = fc.nat(10_000)
     const request = fc.record({
       increment: fc.integer({ min: -10, max: 10_000 }),
@@ -23,7 +23,7 @@ describe('TTL arithmetic (see vectors.test.ts for the test vectors)', () => {
       issuedAt: fc.constant(0),
       now: fc.nat(6_000_000),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(request, (r) => {
         const end = r.explicitMaxTtl > 0 ? r.explicitMaxTtl : Number.POSITIVE_INFINITY
         const limit = r.period > 0 ? end : Math.min(end, r.mount.max)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { editCompose } from './compose-edit.ts'
@@ -172,8 +172,8 @@ describe('any compose file', () => {
   })
   const newline = fc.constantFrom('\n', '\r\n')
 
-  it('parses the same after the edit except for the removed names, and contains none of their values', () => {
-    fc.assert(
+  it('parses the same after the edit except for the removed names, and contains none of their values', async () => {
+    await fc.assert(
       fc.property(
         fc.array(service, { minLength: 1, maxLength: 3 }),
         fc.subarray(['A', 'B', 'C', 'D', 'E']),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseDotenv, statementsOf } from '../../hub/index.ts'
 import { editDotenv, edited } from './dotenv-edit.ts'
@@ -46,8 +46,8 @@ const piece = fc.constantFrom(
 const text = fc.array(piece, { maxLength: 24 }).map((pieces) => pieces.join(''))
 
 describe('statements', () => {
-  it('start on the lines of the parsed values, for any input', () => {
-    fc.assert(
+  it('start on the lines of the parsed values, for any input', async () => {
+    await fc.assert(
       fc.property(text, (one) => {
         const last = new Map<string, boolean>()
         const lines = new Map<string, number>()
@@ -110,8 +110,8 @@ describe('removing names from a .env file', () => {
     expect(editDotenv(text, [target('B'), target('C')], 'comment').kept).toEqual([])
   })
 
-  it('keeps every other value, and none of the removed ones', () => {
-    fc.assert(
+  it('keeps every other value, and none of the removed ones', async () => {
+    await fc.assert(
       fc.property(
         text,
         fc.subarray(['A', 'B', 'C', 'DD']),
@@ -127,8 +127,8 @@ describe('removing names from a .env file', () => {
     )
   })
 
-  it('produces the same text from edits and from hunks, and changes no other line', () => {
-    fc.assert(
+  it('produces the same text from edits and from hunks, and changes no other line', async () => {
+    await fc.assert(
       fc.property(text, fc.constantFrom('comment', 'remove'), (before, mode) => {
         const { edits, hunks, after } = edit(before, ['A', 'B', 'DD'], mode)
         expect(after).toBe(edited(before, edits))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../base/sensitive/index.ts'
 import { inputFor, MemoryFiles } from './hub-before.helper.ts'
@@ -56,8 +56,8 @@ const COMPOSE = [
 ]
 
 describe('undoing a clean-up', () => {
-  it('restores any .env file byte for byte', () => {
-    fc.assert(
+  it('restores any .env file byte for byte', async () => {
+    await fc.assert(
       fc.property(dotenv, mode, fc.subarray(['AAA', 'BBB', 'CCC', 'DDD']), (text, how, names) => {
         const done = clean('/.env', text, how, names)
         expect(back(done.after, done)).toMatchObject({ text: done.before, left: [] })
@@ -69,8 +69,8 @@ describe('undoing a clean-up', () => {
     )
   })
 
-  it('restores a compose file byte for byte', () => {
-    fc.assert(
+  it('restores a compose file byte for byte', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...COMPOSE), mode, fc.subarray(['AAA', 'BBB', 'CCC', 'DDD']), (text, how, names) => {
         const done = clean('/c.yml', text, how, names)
         expect(back(done.after, done)).toMatchObject({ text: done.before, left: [] })
@@ -79,11 +79,11 @@ describe('undoing a clean-up', () => {
     )
   })
 
-  it('restores a removed line after another line was added', () => {
+  it('restores a removed line after another line was added', async () => {
     const text = fc
       .array(fc.nat(30), { minLength: 4, maxLength: 12 })
       .map((all) => all.map((n, at) => `K${at}=v${n}\n`).join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(text, mode, fc.nat(11), fc.integer({ min: -3, max: 3 }), (before, how, which, away) => {
         const gone = `K${which % linesOf(before).length}`
         const done = clean('/.env', before, how, [gone])

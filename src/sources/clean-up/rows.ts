@@ -17,9 +17,7 @@ export type RowStore = Pick<AirflowDatabase, 'identity' | 'readRows' | 'changeRo
  * emptied the row.
  */
 export type RowReading =
-  | { readonly kind: 'found'; readonly found: FoundEntry }
-  | { readonly kind: 'finding' }
-  | { readonly kind: 'blanked' }
+  { readonly kind: 'found'; readonly found: FoundEntry } | { readonly kind: 'finding' } | { readonly kind: 'blanked' }
 
 export interface RowEdit {
   readonly kind: 'connection' | 'variable'

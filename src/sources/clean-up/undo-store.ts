@@ -68,8 +68,7 @@ export interface StoredUndo {
  * before it changed any rows or files.
  */
 export type UndoListed =
-  | { readonly kind: 'record'; readonly index: UndoIndex }
-  | { readonly kind: 'incomplete'; readonly id: string }
+  { readonly kind: 'record'; readonly index: UndoIndex } | { readonly kind: 'incomplete'; readonly id: string }
 
 /**
  * An undo record is split into parts of this many bytes, so that each stays under 400 kB after base64 encoding and

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { memoryCache } from '../../base/system/cache.helper.ts'
 import { readDagCode } from './read.ts'
@@ -56,7 +56,7 @@ it('gives the result of a fresh run after any sequence of edits and lost records
   )
   const edits = fc.array(fc.tuple(paths, texts, fc.nat(20)), { minLength: 8, maxLength: 8 })
   await fc.assert(
-    fc.asyncProperty(edits, async (all) => {
+    fc.property(edits, async (all) => {
       const [cache, project] = [memoryCache(), { ...PROJECT }]
       await read(project, cache)
       for (const [path, text, lost] of all) {

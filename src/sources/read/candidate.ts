@@ -65,8 +65,7 @@ interface Refusal {
 }
 
 export type EntryEvaluation =
-  | { readonly kind: 'candidate'; readonly candidate: Candidate; readonly findings: readonly Finding[] }
-  | Refusal
+  { readonly kind: 'candidate'; readonly candidate: Candidate; readonly findings: readonly Finding[] } | Refusal
 
 /** The maximum entry size in bytes. Vault's limit is 1 MiB, including its own overhead. */
 export const MAX_BYTES = 1_000_000

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { OWN_KEYS } from '../../hub/index.ts'
 import { entryMetadata } from './entry-metadata.ts'
@@ -68,8 +68,8 @@ describe('entryMetadata', () => {
     ])
   })
 
-  it('returns values that Vault accepts, for any input', () => {
-    fc.assert(
+  it('returns values that Vault accepts, for any input', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 700 }), (description) => {
         const { metadata } = entryMetadata([variable('x', 'v', { description })])
         const kept = metadata['description']

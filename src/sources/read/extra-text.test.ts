@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readExtra } from './extra-text.ts'
 
@@ -48,8 +48,8 @@ describe('readExtra', () => {
     expect(readExtra(text)).toEqual({ kind: 'refused', why: 'deep' })
   })
 
-  it('keeps every object unchanged', () => {
-    fc.assert(
+  it('keeps every object unchanged', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue(), { minKeys: 1 }), (value) => {
         const text = JSON.stringify(value)
         const extra = readExtra(text)
@@ -59,8 +59,8 @@ describe('readExtra', () => {
     )
   })
 
-  it('preserves every integer, in an object or a string', () => {
-    fc.assert(
+  it('preserves every integer, in an object or a string', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }), (number) => {
         const extra = readExtra(`{"n": ${number}}`)
         // JavaScript prints some exactly representable integers with different digits, such as -58824588143531488 as

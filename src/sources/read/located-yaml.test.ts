@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
 import type { Finding } from './found.ts'
@@ -127,12 +127,12 @@ describe('parsing YAML into a tree', () => {
     expect([nodes.length, findings]).toEqual([1, []])
   })
 
-  it('returns the same result for long mappings and lists in batches as in one pass', () => {
+  it('returns the same result for long mappings and lists in batches as in one pass', async () => {
     const usual = ['x', '', '"y" # note', '|\n    text\n', '\n    a: 1\n    # note\n\n  # more', '{ a: [1] }']
     const odd = ['&a { z: 1 }', '*a', '"open', 'x\n  k3: again', 'x\n  <<: { k200: m }', '{ a }', 'x\n bad: 1']
     const values = fc.array(fc.constantFrom(...usual), { minLength: 100, maxLength: 330, size: 'max' })
     const changes = fc.array(fc.tuple(fc.nat(330), fc.constantFrom(...odd)), { maxLength: 2 })
-    fc.assert(
+    await fc.assert(
       fc.property(values, changes, fc.boolean(), (all, changed, isList) => {
         const instead = new Map(changed)
         const lines = all.map((value, at) => `  ${isList ? '-' : `k${at}:`} ${instead.get(at) ?? value}\n`)
@@ -161,14 +161,14 @@ describe('parsing YAML into a tree', () => {
     }
   })
 
-  it('reads everything that the yaml library writes', () => {
+  it('reads everything that the yaml library writes', async () => {
     // The yaml library writes the key << without quotes, which turns it into a merge key.
     const KEY = fc.string({ minLength: 1 }).filter((key) => key !== '<<')
     const value = fc.letrec((tie) => ({
       any: fc.oneof({ depthSize: 'small' }, fc.string(), fc.integer(), fc.boolean(), fc.constant(null), tie('map')),
       map: fc.dictionary(KEY, tie('any'), { noNullPrototype: true }),
     })).map
-    fc.assert(
+    await fc.assert(
       fc.property(value, (data) => {
         const [text = ''] = json(stringify(data))
         expect(JSON.parse(text)).toEqual(JSON.parse(JSON.stringify(data)))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isExact, matches } from './patterns.ts'
 
@@ -32,10 +32,10 @@ describe('matches', () => {
     expect(matches('pool:*', 'xy', 'connection')).toBe(false)
   })
 
-  it('agrees with a regular expression', () => {
+  it('agrees with a regular expression', async () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b', '.'), maxLength: 8 })
     const patterns = fc.string({ unit: fc.constantFrom('a', 'b', '.', '*', '?'), maxLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(patterns, letters, (pattern, id) => {
         const expression = pattern.replaceAll('.', String.raw`\.`).replaceAll('*', '.*').replaceAll('?', '.')
         expect(matches(pattern, id, 'name')).toBe(new RegExp(`^${expression}$`).test(id))

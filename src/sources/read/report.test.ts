@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '../../airflow/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
@@ -177,8 +177,8 @@ const anyOptions: fc.Arbitrary<Partial<SelectOptions>> = fc.record({
     .map((record) => new Map(Object.entries(record))),
 })
 
-it('counts every entry once, and shows no values', () => {
-  fc.assert(
+it('counts every entry once, and shows no values', async () => {
+  await fc.assert(
     fc.property(fc.array(anyFound, { maxLength: 12 }), anyOptions, (all, options) => {
       const report = reported(all, options)
       const { counts } = report

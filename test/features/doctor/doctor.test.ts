@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
-import Ajv from 'ajv'
+import Ajv from 'ajv-draft-04'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { BACKEND } from '../../../src/airflow/index.ts'
 import { applyBaseline } from '../../../src/features/doctor/baseline-file.ts'
@@ -76,7 +76,7 @@ describe('the reports', () => {
 
     const log = readFileSync(join(cwd, 'log'), 'utf8')
     const require = createRequire(import.meta.url)
-    const ajv = new Ajv({ schemaId: 'auto' }).addMetaSchema(require('ajv/lib/refs/json-schema-draft-04.json'))
+    const ajv = new Ajv({ strict: false, unicodeRegExp: false, validateFormats: false })
     const isValid = ajv.compile(require('@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json'))
     expect(isValid(JSON.parse(log)), JSON.stringify(isValid.errors)).toBe(true)
     expect(isValid(JSON.parse(log.replace('"level": "note"', '"level": "hint"')))).toBe(false)

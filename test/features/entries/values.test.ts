@@ -13,9 +13,7 @@ import { openTarget, type Target } from '../../support/target.helper.ts'
 usePlaces()
 
 const place = newPlace()
-const PEM = String(
-  generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }),
-)
+const PEM = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' })
 const [BEGIN = '', BODY = ''] = PEM.split('\n')
 const CUT = `${BEGIN}\n${BODY}`
 const KEY_FILE = JSON.stringify(

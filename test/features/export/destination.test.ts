@@ -93,7 +93,10 @@ it('prints to a terminal only with --reveal', async () => {
     const stdout = Object.assign(new PassThrough(), { isTTY: true })
     const env = { HOME: place.home, XDG_CONFIG_HOME: join(place.home, 'config') }
     const io = { env, stdin: new PassThrough(), stdout, stderr: new PassThrough() }
-    return [await run(['export', 'variables', '--hub', place.hub, ...more], io), String(stdout.read() ?? '')]
+    return [
+      await run(['export', 'variables', '--hub', place.hub, ...more], io),
+      String(stdout.read(stdout.readableLength) ?? ''),
+    ]
   }
   expect(await onTerminal()).toEqual([1, ''])
   expect(await onTerminal('--reveal')).toEqual([0, expect.stringContaining(SECRET)])

@@ -41,14 +41,14 @@ const EDGES: readonly Json[] = [
 describe('canonical JSON in Python', () => {
   beforeEach(({ skip }) => skip(!hasPython, 'python3 is not on PATH'))
 
-  it("matches Plenum's canonical JSON", () => {
+  it("matches Plenum's canonical JSON", async () => {
     const anyText = string({ unit: 'binary' })
     const values: readonly unknown[] = [
       ...EDGES,
-      ...sample(jsonValue(), seeded(1000)),
-      ...sample(double({ noNaN: true, noDefaultInfinity: true }), seeded(1000)),
-      ...sample(anyText, seeded(300)),
-      ...sample(dictionary(anyText, integer()), seeded(300)),
+      ...(await sample(jsonValue(), seeded(1000))),
+      ...(await sample(double({ noNaN: true, noDefaultInfinity: true }), seeded(1000))),
+      ...(await sample(anyText, seeded(300))),
+      ...(await sample(dictionary(anyText, integer()), seeded(300))),
     ]
     const lines = values.map((value) => JSON.stringify(value))
     const run = spawnSync('python3', ['-c', CANONICALISE], {

@@ -3,7 +3,7 @@
  * data or change that data. Runs against the embedded server or any Vault or OpenBao. Set PLENUM_SEED for different
  * runs and PLENUM_TRUST_RUNS for more runs.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type Merge, merges } from '../../support/team-writes.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
@@ -36,7 +36,7 @@ it("gives a team none of the other team's data, and leaves the other team unchan
     }
   }
   const sequences = fc.array(merges, { minLength: 1, maxLength: 8, size: 'max' })
-  await fc.assert(fc.asyncProperty(fc.constantFrom('4.8', '4.7'), sequences, holds), { seed, numRuns, unbiased: true })
+  await fc.assert(fc.property(fc.constantFrom('4.8', '4.7'), sequences, holds), { seed, numRuns, unbiased: true })
   // The test would prove nothing if all generated files were rejected.
   expect(seen.applied, JSON.stringify(seen)).toBeGreaterThan(seen.runs / 3)
   expect(seen.written, JSON.stringify(seen)).toBeGreaterThan(seen.runs / 2)

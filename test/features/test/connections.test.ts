@@ -215,7 +215,7 @@ describe('the built-in tests', () => {
         ...io,
         env: { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env },
       })
-      return { status, text: String(stdout.read()) }
+      return { status, text: String(stdout.read(stdout.readableLength)) }
     }
     const { text } = await inTerminal([])
     expect(text).toMatch(/error: .*\[sensitive\][^]*error: password authentication failed/)

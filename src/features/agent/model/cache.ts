@@ -62,8 +62,7 @@ export interface ResponseCacheOptions {
 }
 
 export type CacheResult =
-  | { readonly response: VaultResponse; readonly ageMs: number; readonly isStale: boolean }
-  | UpstreamFailure['trouble']
+  { readonly response: VaultResponse; readonly ageMs: number; readonly isStale: boolean } | UpstreamFailure['trouble']
 
 type CacheSlot = Omit<CachedResponse, 'wantedAt'> & { wantedAt: number; triedAt: number }
 

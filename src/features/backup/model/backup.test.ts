@@ -42,9 +42,9 @@ it('neither counts nor removes a backup that cannot be read', () => {
   expect(backupsToRemove(backups('.U..U.'), 2).map(({ at }) => at)).toEqual([3, 5])
 })
 
-it('restores all saved values with the newest last, wherever the first run was interrupted', () => {
+it('restores all saved values with the newest last, wherever the first run was interrupted', async () => {
   const versions = fc.array(fc.record({ digest: fc.constantFrom('a', 'b', 'c', 'd') }), { minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(versions, versions, fc.nat(10), (saved, present, cut) => {
       const half = [...present, ...versionsToWrite(saved, present).slice(0, cut)]
       const whole = [...half, ...versionsToWrite(saved, half)]

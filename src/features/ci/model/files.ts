@@ -100,7 +100,7 @@ function github(one: PipelineDescription): object {
     'timeout-minutes': 15,
     steps: [
       { uses: 'actions/checkout@v5', with: { 'fetch-depth': 2 } },
-      { uses: 'actions/setup-node@v5', with: { 'node-version': 24, 'package-manager-cache': false } },
+      { uses: 'actions/setup-node@v5', with: { 'node-version': 26, 'package-manager-cache': false } },
       { name: 'Install Plenum', run: PACKAGES[one.source].install.join('\n') },
       ...steps,
     ],
@@ -139,7 +139,7 @@ function gitlab(one: PipelineDescription): object {
   // Do not inherit any cache, artifact or script from the repository's other jobs. Otherwise those jobs could inject
   // code that reads the secret values.
   const common = {
-    image: 'node:24-bookworm',
+    image: 'node:26-bookworm',
     inherit: { default: ['tags'] },
     dependencies: [],
     before_script: PACKAGES[one.source].install,

@@ -95,7 +95,7 @@ function send(message: UpMessage): Promise<void> {
   return new Promise((resolve) => {
     if (process.send === undefined || !process.connected) return resolve()
     process.send(message, undefined, undefined, () => {
-      if (process.connected) process.disconnect()
+      if (process.connected) process.disconnect?.()
       resolve()
     })
   })

@@ -8,7 +8,7 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 export function generateKey(passphrase: Sensitive<string> | undefined): Sensitive<string> {
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const encryption = passphrase && { cipher: 'aes-256-cbc', passphrase: passphrase.reveal().trim() }
-  return sensitive(String(privateKey.export({ type: 'pkcs8', format: 'pem', ...encryption })))
+  return sensitive(privateKey.export({ type: 'pkcs8', format: 'pem', ...encryption }))
 }
 
 /** Returns undefined unless `stored` is an RSA key that the passphrase opens. Like the hook, trims the passphrase. */

@@ -224,8 +224,7 @@ function importedBase(custom: Present['custom'], situation: Situation): Base {
 }
 
 type VersionDigest =
-  | { readonly kind: 'look'; readonly version: number }
-  | { readonly kind: 'digest'; readonly digest: Digest | undefined }
+  { readonly kind: 'look'; readonly version: number } | { readonly kind: 'digest'; readonly digest: Digest | undefined }
 
 function digestOfVersion(version: number, { looked }: Situation): VersionDigest {
   return looked.has(version) ? { kind: 'digest', digest: looked.get(version) } : { kind: 'look', version }

@@ -4,7 +4,7 @@
  * restart. When sync stops at a bulk deletion, users choose what to do, and they restore entries that sync deleted. At
  * the end, one instance runs uninterrupted and every bulk deletion is confirmed.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ConflictRule } from './decide.ts'
 import { type BulkDeletionChoice, RowsGoneError } from './bulk-deletion.ts'
 import type { Passes } from './pass.ts'

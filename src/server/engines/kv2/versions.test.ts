@@ -154,8 +154,8 @@ describe('every transition', () => {
     versions.map((wanted) => existing((meta, now) => destroy(meta, wanted, now).next)),
   )
 
-  it('keeps metadata consistent: increasing revisions, versions within the limit, no mutation', () => {
-    fc.assert(
+  it('keeps metadata consistent: increasing revisions, versions within the limit, no mutation', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(step, fc.nat(2000)), { maxLength: 20 }), (steps) => {
         let meta: KeyMetadata | undefined
         for (const [change, later] of steps) {

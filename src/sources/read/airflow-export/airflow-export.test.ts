@@ -1,5 +1,5 @@
 /** Tests every Airflow export format. The tests share one long file so that the formats can be compared. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { FoundEntry, Reading } from '../found.ts'
 import type { TextFile } from '../text-files.ts'
@@ -529,7 +529,7 @@ describe('bad input', () => {
     }
   })
 
-  it('never throws', () => {
+  it('never throws', async () => {
     const piece = fc.constantFrom(
       'a',
       '=',
@@ -558,7 +558,7 @@ describe('bad input', () => {
     const text = fc.array(piece, { maxLength: 40 }).map((pieces) => pieces.join(''))
     const name = fc.constantFrom('x.json', 'x.yaml', 'x.env', 'x')
     const what = fc.constantFrom(undefined, 'connections', 'variables')
-    fc.assert(
+    await fc.assert(
       fc.property(name, text, what, (shown, content, said) => {
         const { found, findings, facts } = read(shown, content, { what: said })
         expect(found.length + findings.length + facts.length).toBeGreaterThan(0)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { pythonPlain } from './python-plain.ts'
 
@@ -71,11 +71,11 @@ describe('a plain scalar', () => {
     expect(pythonPlain(text)).toBeUndefined()
   })
 
-  it('is either a string or JSON that Python can read', () => {
+  it('is either a string or JSON that Python can read', async () => {
     const json = /^(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?|null)$/i
     const text = fc.string({ unit: fc.constantFrom(...'0123456789_.:+-eExob~'), maxLength: 12 })
     const wrong: string[] = []
-    fc.assert(
+    await fc.assert(
       fc.property(text, (one) => {
         if (!json.test(pythonPlain(one) ?? 'null')) wrong.push(one)
       }),

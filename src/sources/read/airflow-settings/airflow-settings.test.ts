@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
 import type { FoundEntry, Reading } from '../found.ts'
@@ -292,11 +292,11 @@ describe('airflow_settings.yaml', () => {
     ])
   })
 
-  it('round-trips every value that the yaml library writes', () => {
+  it('round-trips every value that the yaml library writes', async () => {
     const text = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 40 })
       .filter((one) => !one.includes('\0') && one.trim() !== '')
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (host, value) => {
         const settings = {
           airflow: {
@@ -312,7 +312,7 @@ describe('airflow_settings.yaml', () => {
     )
   })
 
-  it('never causes an exception, whatever it contains', () => {
+  it('never causes an exception, whatever it contains', async () => {
     const keys = [
       'conn_id',
       'conn_type',
@@ -332,7 +332,7 @@ describe('airflow_settings.yaml', () => {
       ),
     }))
     const part = fc.constantFrom('connections', 'variables', 'pools')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(part, any, { noNullPrototype: true }), (airflow) => {
         const { found, findings } = read(stringify({ airflow }))
         for (const { where } of [...findings, ...found.map(({ origin }) => origin)]) {

@@ -2,7 +2,7 @@
  * Tests every way that compose can pass a value to a service. The tests share one long file so that a missing case is
  * easy to notice.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { Finding, FoundEntry, Reading } from '../found.ts'
@@ -578,7 +578,7 @@ describe('malformed and unusual files', () => {
     expect(reading.found.map(({ id }) => id)).toEqual(['__proto__', 'constructor'])
   })
 
-  it('never cause an exception or a finding that contains a value', () => {
+  it('never cause an exception or a finding that contains a value', async () => {
     const line = fc.constantFrom(
       'services:',
       '  a:',
@@ -600,7 +600,7 @@ describe('malformed and unusual files', () => {
       '\t',
       '- ',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 14 }), (lines) => {
         const reading = read({ 'c.yml': lines.join('\n'), x: 'A=planted\n"' })
         const said: readonly Finding[] = reading.findings

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readCompose } from './index.ts'
 import { withoutComments } from './json-comments.ts'
@@ -79,10 +79,10 @@ describe('devcontainer.json', () => {
 })
 
 describe('JSON with comments', () => {
-  it('parses to the same value once the comments are removed', () => {
+  it('parses to the same value once the comments are removed', async () => {
     const gap = fc.constantFrom('', ' ', '\n', '// c "x" ,]\n', '/* , } */', '/* a\n * b */ ')
-    fc.assert(
-      fc.property(fc.jsonValue(), fc.infiniteStream(gap), fc.boolean(), (value, gaps, hasComma) => {
+    await fc.assert(
+      fc.property(fc.jsonValue(), fc.iterator(gap, { minLength: Infinity }), fc.boolean(), (value, gaps, hasComma) => {
         const json = JSON.stringify(value)
         const next = (): string => gaps.next().value ?? ''
         // Insert comments only between tokens. A string counts as one token.

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readCompose } from './index.ts'
 
@@ -97,8 +97,8 @@ describe('a Dockerfile', () => {
     expect(findings.map(({ code, where }) => `${code} ${where}`)).toEqual(['import-not-text Dockerfile:2'])
   })
 
-  it('round-trips every quoted value, and never throws', () => {
-    fc.assert(
+  it('round-trips every quoted value, and never throws', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme-ascii', maxLength: 20 }), (text) => {
         const quoted = text.replaceAll(/["\\$]/g, (sign) => `\\${sign}`)
         expect(values(`ENV A="${quoted}"`)).toEqual({ A: text })

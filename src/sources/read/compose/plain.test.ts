@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { composePlain } from './plain.ts'
 
@@ -79,9 +79,9 @@ describe('an unquoted scalar', () => {
     expect(composePlain(written)).toEqual({ kind: 'number', text: written, isExact: false })
   })
 
-  it('keeps its text or becomes a number of the same magnitude', () => {
+  it('keeps its text or becomes a number of the same magnitude', async () => {
     const digits = fc.string({ unit: fc.constantFrom(...'0123456789._-+exob'), maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(digits, (written) => {
         const plain = composePlain(written)
         if (plain.kind !== 'number') return

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { FoundEntry, Reading } from '../found.ts'
 import type { TextFile } from '../text-files.ts'
@@ -234,11 +234,11 @@ describe('.env files', () => {
     expect(only(read('A=$(echo hi)`echo ho`\n')).data.reveal()).toEqual({ value: '$(echo hi)`echo ho`' })
   })
 
-  it('round-trip any quoted value', () => {
+  it('round-trip any quoted value', async () => {
     const value = fc
       .string({ unit: 'grapheme', maxLength: 60 })
       .filter((text) => !text.includes('\r') && !text.includes('\0'))
-    fc.assert(
+    await fc.assert(
       fc.property(value, (text) => {
         const quoted = text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")
         expect(only(read(`K='${quoted}'\n`)).data.reveal()).toEqual({ value: text })

@@ -1,5 +1,5 @@
 /**
- * Parses one value of a `.env` file as Node 20 to 24 does (`--env-file`, `util.parseEnv`). A value in quotes or
+ * Parses one value of a `.env` file as Node does (`--env-file`, `util.parseEnv`). A value in quotes or
  * backticks ends at the next matching quote, even if a backslash precedes it. Inside double quotes, `\n` is the only
  * escape. Outside quotes, `#` starts a comment, with or without a space before it. `${NAME}` is not expanded.
  */

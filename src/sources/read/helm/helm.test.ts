@@ -2,7 +2,7 @@
  * Tests every location in the chart's values that can contain a secret. The tests share one long file so that a missing
  * case is easy to notice.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
 import type { FoundEntry, Reading } from '../found.ts'
@@ -592,11 +592,11 @@ extraConfigMaps: hunter2
   })
 })
 
-it('quoted values are unchanged, in a list and in a YAML string', () => {
+it('quoted values are unchanged, in a list and in a YAML string', async () => {
   const text = fc
     .string({ unit: 'grapheme', maxLength: 40 })
     .filter((one) => !one.includes('\0') && !one.includes('{{'))
-  fc.assert(
+  await fc.assert(
     fc.property(text, (value) => {
       const list = [{ name: 'A', value }]
       const all = {
@@ -617,7 +617,7 @@ it('quoted values are unchanged, in a list and in a YAML string', () => {
   )
 })
 
-it('values never cause an exception, whatever they contain', () => {
+it('values never cause an exception, whatever they contain', async () => {
   const keys = [
     'name',
     'value',
@@ -650,7 +650,7 @@ it('values never cause an exception, whatever they contain', () => {
     'workers',
   ]
   const file = fc.dictionary(fc.constantFrom(...parts, 'airflow'), any, { noNullPrototype: true })
-  fc.assert(
+  await fc.assert(
     fc.property(file, file, (one, two) => {
       const { found, findings } = read(stringify(one), stringify(two))
       for (const { where } of [...findings, ...found.map(({ origin }) => origin)]) {

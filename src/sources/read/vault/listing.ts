@@ -71,8 +71,7 @@ export async function listSource(client: VaultClient, options: ListingOptions): 
 }
 
 type Children =
-  | { readonly kind: 'keys'; readonly keys: readonly string[] }
-  | { readonly kind: 'refused'; readonly error: VaultError }
+  { readonly kind: 'keys'; readonly keys: readonly string[] } | { readonly kind: 'refused'; readonly error: VaultError }
 
 const REFUSALS: ReadonlySet<string> = new Set(['vault-denied', 'vault-not-found', 'vault-unsupported'])
 

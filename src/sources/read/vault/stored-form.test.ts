@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type JsonObject, readStoredConnection, readStoredVariable } from '../../../airflow/index.ts'
 import { exactJsonText, parseExactJson, sensitive } from '../../../base/sensitive/index.ts'
@@ -91,7 +91,7 @@ describe('a connection', () => {
     })
   })
 
-  it('is read the same before and after conversion by both backend generations', () => {
+  it('is read the same before and after conversion by both backend generations', async () => {
     const text = fc.string({ minLength: 1, maxLength: 6 })
     const record = fc.record(
       {
@@ -114,7 +114,7 @@ describe('a connection', () => {
       },
       { requiredKeys: ['conn_type'] },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(record, (data) => {
         const stored = storedForm('connection', 'x', sensitive(data as JsonObject))
         if (stored.kind === 'refused') throw new Error(stored.reason)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { stringify } from 'yaml'
 import { withValue } from '../../../../hub/value.ts'
@@ -50,7 +50,7 @@ it.each(['a: {{ .Values.tag }}\n', '{{ if x }}\na: 1\n', 'a: 1\n---\nb: 2\n', '-
   (text) => expect(() => readValues('f', text)).toThrow(/^f is not a single YAML mapping\. [^{]*$/),
 )
 
-it('can edit any values file to produce any other values', () => {
+it('can edit any values file to produce any other values', async () => {
   const { map } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 3 },
@@ -60,7 +60,7 @@ it('can edit any values file to produce any other values', () => {
     ),
     map: fc.dictionary(fc.constantFrom('a', 'b', 'c'), tie('value'), { noNullPrototype: true }),
   }))
-  fc.assert(
+  await fc.assert(
     fc.property(map, map, fc.boolean(), (old, wanted, indentSeq) => {
       const text = stringify(old, { version: '1.1', indentSeq, aliasDuplicateObjects: false })
       expect(readValues('f', rewriteValues('f', text, wanted))).toEqual(wanted)
