@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { API } from 'typescript/unstable/sync'
+import { API } from 'typescript/sync'
 import { root } from './setup.mjs'
 
 export const RELEASED = join(root, 'test/released')
@@ -61,7 +61,7 @@ function withMembers([name, value]) {
 function declaredExports(file) {
   const api = new API()
   try {
-    const { program, checker } = api.updateSnapshot({ openFiles: [file] }).getDefaultProjectForFile(file)
+    const { program, checker } = api.createSnapshot({ openFiles: [file] }).getDefaultProjectForFile(file)
     return checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file))).map(({ name }) => name)
   } finally {
     api.close()

@@ -23,7 +23,8 @@ export function throwUsageError(error: CommanderError, command: Command, excessH
   if (error.code === 'commander.unknownCommand') throw unknownCommand(command, command.args)
   const [message = '', ...more] = error.message
     .replace(/^error: /, '')
-    // Remove the value of an unknown option, because it may be a secret.
+    // Remove surplus arguments and the value of an unknown option, because they may be secrets.
+    .replace(/^(too many arguments[^:]*):[^]*/, '$1')
     .replace(/^(unknown option '[^=]*)=[^]*'/, "$1='")
     .replaceAll(/\. ([A-Z])/g, (_, letter: string) => `; ${letter.toLowerCase()}`)
     .replaceAll(/\.$/gm, '')
@@ -34,7 +35,7 @@ export function throwUsageError(error: CommanderError, command: Command, excessH
     ...(error.code === 'commander.excessArguments' && excessHint !== undefined ? [excessHint] : []),
     helpHint(command),
   ]
-  throw new CommandError('call-wrong', message, { hint: hints.join('\n'), status: 2, cause: error })
+  throw new CommandError('call-wrong', message, { hint: hints.join('\n'), status: 2 })
 }
 
 /**

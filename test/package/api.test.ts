@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { API } from 'typescript/unstable/sync'
+import { API } from 'typescript/sync'
 import { expect, it, onTestFinished } from 'vitest'
 import { releasedNames } from '../../scripts/public-names.mjs'
 import { root } from '../../scripts/setup.mjs'
@@ -28,7 +28,7 @@ function deprecatedAmong(names, entry) {
   writeFileSync(file, text)
   const api = new API()
   try {
-    const { program } = api.updateSnapshot({ openFiles: [file] }).getDefaultProjectForFile(file)
+    const { program } = api.createSnapshot({ openFiles: [file] }).getDefaultProjectForFile(file)
     const marked = program.getSuggestionDiagnostics(file).filter(({ reportsDeprecated }) => reportsDeprecated)
     return new Set(marked.map(({ pos, end }) => text.slice(pos, end)))
   } finally {
