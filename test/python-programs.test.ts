@@ -54,3 +54,13 @@ it("neither uses nor hides a workload's plenum_airflow, and ignores the current 
   expect(execFileSync('python3', ['-'], { cwd, env, input, encoding: 'utf8' })).toBe('sent\nown\n')
   expect(readdirSync(own)).toEqual(['__init__.py'])
 })
+
+it('leaves a stamp in a Python without os.memfd_create, and hides it from the programs that it starts', ({ skip }) => {
+  if (process.platform !== 'linux' || spawnSync('python3', ['--version']).status !== 0) skip('needs python3 on Linux')
+  const input = `${pythonSource('stamp.py')}
+vars(os).pop("memfd_create", None)
+leave_stamp("plenum_options", "module.py", {"key": "value"})
+print(os.readlink("/proc/self/fd/3"), os.get_inheritable(3), list(json.load(open("/proc/self/fd/3"))["digests"]))`
+  const printed = execFileSync('python3', ['-I', '-'], { input, encoding: 'utf8' })
+  expect(printed).toBe("/memfd:plenum_options (deleted) False ['key']\n")
+})
