@@ -249,7 +249,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-describe.sequential('docs/operate/kubernetes.md', () => {
+describe('docs/operate/kubernetes.md', { concurrent: false }, () => {
   it('has at most ten commands', () => expect(GUIDE.length).toBeLessThanOrEqual(10))
 
   it('imports what the running release uses, and removes nothing', async ({ skip }) => {
