@@ -13,8 +13,8 @@ const dist = process.argv[2]
 const folder = join(dist, 'cli')
 
 /**
- * The packages that most commands load, and those that come only as ES modules. They are bundled
- * with their dependencies. All other packages are loaded from `node_modules`.
+ * The packages that most commands load, and the prompts. They are bundled with their dependencies.
+ * All other packages are loaded from `node_modules`.
  */
 const BUNDLED = /^(?:commander|picocolors|undici|yaml|zod|quick-lru|@bomb\.sh|@clack)(?:\/|$)/
 const isExternal = (name, importer = '') =>

@@ -78,10 +78,10 @@ it.each([
   expect(node('-e', script)).toContain(expected)
 })
 
-it('requires only packages that load on a Node that cannot require ES modules', () => {
+it('requires only packages that Node can load without waiting', () => {
   const calls = new Set(modules.flatMap(({ source }) => source.match(/\brequire\("(?!node:)[^"]+"\)/g) ?? []))
   expect(calls).toContain('require("lmdb")')
-  expect(node('--no-experimental-require-module', '-p', `${[...calls].join(';')}; 'loaded'`)).toBe('loaded')
+  expect(node('-p', `${[...calls].join(';')}; 'loaded'`)).toBe('loaded')
 })
 
 it("changes V8's flags only while the first connection opens", () => {

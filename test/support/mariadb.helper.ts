@@ -91,6 +91,7 @@ GRANT ALL ON *.* TO '${user}'@'%' WITH GRANT OPTION;
       port,
       user,
       password,
+      allowPublicKeyRetrieval: true,
       multipleStatements: true,
       ...(database === undefined ? {} : { database }),
     })

@@ -48,7 +48,7 @@ export async function connect(
   { kind, host, port }: Provider,
   { login: user, password }: Login,
 ): Promise<{ end(): Promise<void> }> {
-  if (kind === 'mysql') return createConnection({ host, port, user, password })
+  if (kind === 'mysql') return createConnection({ host, port, user, password, allowPublicKeyRetrieval: true })
   const client = new Client({ host, port, user, password, database: 'postgres' })
   await client.connect()
   return client

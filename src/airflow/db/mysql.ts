@@ -124,6 +124,8 @@ export class MysqlEngine implements ServerEngine {
       ...(user === undefined ? {} : { user }),
       ...(password === undefined ? {} : { password }),
       ...this.#tlsOptions(mode),
+      // Without TLS, MySQL 8 needs the password encrypted with its key. Airflow's drivers ask for that key too.
+      allowPublicKeyRetrieval: true,
       charset: 'utf8mb4',
       connectTimeout: this.#timeoutMs,
       supportBigNumbers: true,

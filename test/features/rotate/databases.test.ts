@@ -291,6 +291,11 @@ describe.each([
     expect(await accepts(server, await hub.login('db'))).toBe(true)
   })
 
+  it('logs in without TLS as a user that the server has not seen since it started', async () => {
+    await create('plain')
+    await expectRotation(await alone(server, 'plain', {}, { extra: { ssl_mode: 'DISABLED' } }), server)
+  })
+
   it('reports that only one account changed, and when its password expires', async () => {
     await sql(`CREATE USER packer IDENTIFIED BY '${FIRST}' PASSWORD EXPIRE INTERVAL 30 DAY`)
     expect(await expectRotation(await alone(server, 'packer'), server)).toMatch(
