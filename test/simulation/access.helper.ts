@@ -27,6 +27,8 @@ interface Issued extends Credential {
   /** A token from a login with this credential. */
   token?: string | undefined
   endedBy?: 'revoke' | 'retire'
+  /** The last restore left Vault without it, so `retire` cannot find it. Undoing that restore brings it back. */
+  isAbsent?: boolean
 }
 
 export class Access {
@@ -76,8 +78,10 @@ export class Access {
   /** Marks a role's credentials as revoked or retired. Retiring leaves the current secret ID and all tokens valid. */
   end(role: string, by: 'revoke' | 'retire'): void {
     const kept = by === 'retire' ? this.#world.credential(role)?.secret_id : undefined
-    for (const issued of this.#issued.values())
+    for (const issued of this.#issued.values()) {
+      if (by === 'retire' && issued.isAbsent === true) continue
       if (issued.role === role && issued.secret_id !== kept && issued.endedBy !== 'revoke') issued.endedBy = by
+    }
   }
 
   /**
@@ -85,16 +89,19 @@ export class Access {
    * an ID may stay valid if the output of `retire` lists it.
    */
   async retire(role: string, output: string): Promise<void> {
-    const { vaults, hub } = this.#world
     const named = []
     for (const issued of output.includes('[credentials-remaining]') ? this.#issued.values() : []) {
       if (issued.role !== role || issued.endedBy !== undefined) continue
-      const path = `auth/approle/role/plenum-${hub}-${role}/secret-id/lookup`
-      const { body } = await vaults.prod.request('POST', path, { secret_id: issued.secret_id })
-      if (output.includes(`--accessor ${body?.data?.secret_id_accessor}`)) named.push(issued)
+      if (output.includes(`--accessor ${await this.#accessorOf(issued)}`)) named.push(issued)
     }
     this.end(role, 'retire')
     for (const issued of named) issued.endedBy = undefined
+  }
+
+  async #accessorOf({ role, secret_id }: Issued): Promise<string | undefined> {
+    const { vaults, hub } = this.#world
+    const path = `auth/approle/role/plenum-${hub}-${role}/secret-id/lookup`
+    return (await vaults.prod.request('POST', path, { secret_id })).body?.data?.secret_id_accessor
   }
 
   revoke(name: string, reads: Reads): void {
@@ -117,6 +124,7 @@ export class Access {
    */
   async forgetMissing(contents: Contents): Promise<void> {
     const { vaults, hub } = this.#world
+    for (const issued of this.#issued.values()) issued.isAbsent = (await this.#accessorOf(issued)) === undefined
     const roles: string[] = []
     for (const role of READERS)
       if ((await vaults.prod.request('GET', `sys/policies/acl/plenum-${hub}-${role}`)).status === 200) roles.push(role)
