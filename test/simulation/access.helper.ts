@@ -100,8 +100,9 @@ export class Access {
 
   async #accessorOf({ role, secret_id }: Issued): Promise<string | undefined> {
     const { vaults, hub } = this.#world
-    const path = `auth/approle/role/plenum-${hub}-${role}/secret-id/lookup`
-    return (await vaults.prod.request('POST', path, { secret_id })).body?.data?.secret_id_accessor
+    const path = `auth/approle/role/plenum-${hub}-${role}`
+    if ((await vaults.prod.request('GET', path)).status === 404) return undefined
+    return (await vaults.prod.request('POST', `${path}/secret-id/lookup`, { secret_id })).body?.data?.secret_id_accessor
   }
 
   revoke(name: string, reads: Reads): void {

@@ -75,7 +75,9 @@ function merge(base: unknown, ours: unknown, theirs: unknown): unknown {
   if (isDeepStrictEqual(base, theirs)) return ours
   if (!isMapping(base) || !isMapping(ours) || !isMapping(theirs)) return theirs
   const merged = Object.keys({ ...theirs, ...ours }).map((key) => [key, merge(base[key], ours[key], theirs[key])])
-  return Object.fromEntries(merged.filter(([, value]) => value !== undefined))
+  const both = Object.fromEntries(merged.filter(([, value]) => value !== undefined))
+  // In git, two ways of sharing one entry would be a conflict on the same line.
+  return 'shared' in both && 'share_with' in both ? theirs : both
 }
 
 function isMapping(value: unknown): value is Record<string, unknown> {
