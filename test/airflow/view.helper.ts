@@ -259,6 +259,14 @@ export function testView(line: '3.3' | '3.4'): void {
     expect([await bulk('connections', 'delete', ['one', 'two']), await stored('two')]).toEqual([SAVED, 'deleted'])
   })
 
+  it('saves although a load balancer closes the idle connection to Vault', async () => {
+    await addRow('skiff', 'row')
+    await get('connections')
+    running.hangUpOnce()
+    expect(await patch('skiff', { password: FIRST })).toEqual(SAVED)
+    expect(await stored('skiff')).toMatchObject({ password: FIRST })
+  })
+
   it('undoes the write if the database then fails to commit', async () => {
     await addRow('keel', 'row')
     await sql(`CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE EXCEPTION ''no''; END';

@@ -18,8 +18,19 @@ export const SAVED = expect.stringMatching(/^20\d/)
 
 /** The port is known before the hub is, so the proxy learns its target later. */
 async function startProxy() {
-  const proxy = { port: await freePort(), target: '', requests: [] as string[], close: () => void server.close() }
+  const proxy = {
+    port: await freePort(),
+    target: '',
+    requests: [] as string[],
+    hangsUp: false,
+    close: () => void server.close(),
+  }
   const server = createServer((incoming, outgoing) => {
+    if (proxy.hangsUp) {
+      proxy.hangsUp = false
+      incoming.socket.destroy()
+      return
+    }
     const { method, headers, url } = incoming
     proxy.requests.push(`${method} ${url}`)
     const onward = request(`${proxy.target}${url}`, { method, headers }, (answer) =>
@@ -93,6 +104,8 @@ projects:
     mounted,
     env,
     vaultRequests: proxy.requests,
+    /** Closes the connection of the next request to Vault, as a load balancer does to one that was idle. */
+    hangUpOnce: () => void (proxy.hangsUp = true),
     airflow,
     send,
     post: (id: string, fields = {}) => send('POST', 'connections', connection(id, fields)),

@@ -14,6 +14,7 @@ from airflow.providers.hashicorp.secrets.vault import VaultBackend
 from hvac import exceptions
 
 from ..client import Client, Denied, is_absent
+from ..hang_up import is_hang_up
 from ..page.records import items, parse_record, record
 from ..timestamps import is_live, unix_ms
 from .decide import Entry, Refusal
@@ -25,6 +26,16 @@ MAX_CHANGES, ATTEMPTS = 100, 3
 
 class Conflict(Exception):
     """Another writer changed the path first."""
+
+
+def _request(vault: Any, method: str, url: str, more: dict[str, Any]) -> Any:
+    """Repeats a read once, because a load balancer may close an idle connection just as it is reused."""
+    try:
+        return vault.adapter.request(method, url, **more)
+    except OSError as error:
+        if method != "get" or not is_hang_up(error):
+            raise
+    return vault.adapter.request(method, url, **more)
 
 
 class Vault:
@@ -113,7 +124,7 @@ class Vault:
 
         def send(vault: Any) -> Any:
             try:
-                response = vault.adapter.request(method, quote(f"/v1/{self.mount}/{api}/{path}"), **more)
+                response = _request(vault, method, quote(f"/v1/{self.mount}/{api}/{path}"), more)
             except exceptions.InvalidPath as error:
                 # HashiCorp Vault has no such API.
                 if method == "get" and (is_absent(error) or api == "detailed-metadata"):
