@@ -293,9 +293,7 @@ describe.each([
 
   it('logs in without TLS as a user that the server has not seen since it started', async () => {
     await create('plain')
-    const hub = await alone(server, 'plain', {}, { extra: { ssl_mode: 'DISABLED' } })
-    expect(await hub.rotate('db', NOW)).toMatchObject({ status: 'rotated' })
-    expect(await accepts(server, await hub.login('db'))).toBe(true)
+    await expectRotation(await alone(server, 'plain', {}, { extra: { ssl_mode: 'DISABLED' } }), server)
   })
 
   it('reports that only one account changed, and when its password expires', async () => {
