@@ -214,6 +214,22 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(await verify(settings)).toEqual({ status: 1, text: expect.stringContaining('has an old value') })
   })
 
+  it('finds an old key on a system without memory files', async () => {
+    const system = join(hub.folder, 'old-system')
+    mkdirSync(system)
+    writeFileSync(
+      join(system, 'sitecustomize.py'),
+      'import ctypes, os\nvars(os).pop("memfd_create", None)\nctypes.CDLL.memfd_create = None',
+    )
+    const settings = { PYTHONPATH: `${env['PYTHONPATH']}:${system}` }
+    const scheduler = startWorker(settings, 'airflow', 'scheduler')
+    onTestFinished(async () => void (await scheduler.stop()))
+    expect(await scheduler.ask('sys.modules["plenum_airflow.stamp"].memory_file("test")')).toBeNull()
+    expect((await verify(settings)).status).toBe(0)
+    await hub.api('secret/data/projects/shop/signing', { data: { value: 'three'.repeat(22) } })
+    expect(await verify(settings)).toEqual({ status: 1, text: expect.stringContaining('has an old value') })
+  })
+
   it('fails verify while a running component has an old key, or a variable that is gone', async () => {
     const scheduler = startWorker({}, 'airflow', 'scheduler')
     onTestFinished(async () => void (await scheduler.stop()))

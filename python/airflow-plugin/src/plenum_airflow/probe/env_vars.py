@@ -25,9 +25,9 @@ def remove_env_files() -> None:
         sys.modules[ENV_VARS_MODULE].remove_files()
 
 
-def read_stamps(name: str) -> list[dict[str, Any]]:
+def read_stamps(name: str, processes: list[str] | None = None) -> list[dict[str, Any]]:
     stamps = []
-    for link in (link for process in component_processes() for link in glob.glob(process + "fd/*")):
+    for link in (link for process in processes or component_processes() for link in glob.glob(process + "fd/*")):
         try:
             if os.readlink(link).startswith("/memfd:" + name):
                 stamps.append(json.loads(read_proc(link)))

@@ -27,7 +27,15 @@ from .chain import look_up, source_of
 from .database import database_ids, differing_rows
 from .digest import digests_of
 from .env_vars import EnvVars, remove_env_files
-from .own_backend import forget_options, has_old_option, is_guard_error, is_guarded, reloaded_file, retry_rejected_login
+from .own_backend import (
+    forget_options,
+    has_old_option,
+    is_guard_error,
+    is_guarded,
+    reloaded_file,
+    retry_rejected_login,
+    stamps_options,
+)
 from .settings import (
     Setting,
     Settings,
@@ -238,8 +246,8 @@ def perform_lookups(order: dict[str, Any]) -> dict[str, Any] | None:
         if kind == "option":
             source, found, ignored = look_up_option(conf, settings, watch, name)
             is_old = has_old_option()
-            # The provider's class leaves no stamp of what a process read at its start.
-            if guarded is None and source == "vault" and not handed:
+            # Without a stamp, as with the provider's class, only the dates tell what a process read at its start.
+            if source == "vault" and not handed and (guarded is None or not stamps_options()):
                 is_old = any(map(watch.is_written_after, start_times(("AIRFLOW_HOME", "AIRFLOW_CONFIG"))))
             # An Airflow 3 worker may leave the database's address and the Fernet key to the API server.
             asks_api = is_client and (custom is None or settings.place(*name.split(".", 1)) is None)

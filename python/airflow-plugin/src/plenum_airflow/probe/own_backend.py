@@ -27,6 +27,11 @@ def forget_options() -> None:
     getattr(sys.modules.get(BACKEND), "_options", {}).clear()
 
 
+def stamps_options() -> bool:
+    """Whether the backend stamped the options that this process read. It cannot on a system without memory files."""
+    return bool(read_stamps("plenum_options", ["/proc/self/"]))
+
+
 def has_old_option() -> bool:
     """Whether a running component has another value for what was read since `forget_options`."""
     return any(
