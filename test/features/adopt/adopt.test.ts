@@ -244,7 +244,13 @@ it('rejects an invalid address, uncommitted changes, and a Vault specified only 
   commit(folder)
   appendFileSync(join(folder, 'dags/pit.py'), '\n')
   expect(await adopt(folder, YES).catch(describeFailure)).toMatchObject({
-    problems: [{ code: 'adopt-tree-dirty', hint: expect.stringContaining('--allow-dirty') }],
+    problems: [
+      {
+        code: 'adopt-tree-dirty',
+        message: expect.stringMatching(/ in dags\/pit\.py$/),
+        hint: expect.stringContaining('--allow-dirty'),
+      },
+    ],
   })
   const server = await startTestServer()
   onTestFinished(() => server.close())

@@ -16,6 +16,7 @@ import { type Container, readContainers, type TextFile, type TextFiles } from '.
 import type { ValuesSource } from '../../../sources/read/helm/releases/declaration.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { decodeText, encodeLike } from '../../../base/text/index.ts'
+import { abridged } from '../../../base/text/plural.ts'
 import { isDevServer, projectFiles } from '../../doctor/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { diskFilesWith, filesOfFolder } from '../../import/index.ts'
@@ -312,9 +313,13 @@ export class Project {
     // changes only when it runs inside the submodule.
     const edited = new Set(this.draft.changed().map((path) => dirname(this.at(path))))
     const below = [...edited].filter((folder) => folder !== this.folder && existsSync(folder))
-    const isClean = own?.length === 0 && below.every((folder) => statusOf(folder)?.length === 0)
-    if (own === undefined ? !needsGit && !existsSync(this.at('.git')) : isClean) return
-    const why = own === undefined ? 'is not in a readable git repository' : 'has uncommitted changes'
+    if (own === undefined && !needsGit && !existsSync(this.at('.git'))) return
+    const statuses = [own, ...below.map(statusOf)]
+    if (statuses.every((status) => status?.length === 0)) return
+    // Each line has two status letters and a space before the path.
+    const paths = [...new Set(statuses.flatMap((status) => status?.toString().match(/(?<=^.{3}).+/gm) ?? []))]
+    const why =
+      paths.length === 0 ? 'is not in a readable git repository' : `has uncommitted changes in ${abridged(paths, 5)}`
     throw new CommandError('adopt-tree-dirty', `${this.folder} ${why}`, { status: 2 })
   }
 
