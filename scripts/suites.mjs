@@ -37,6 +37,7 @@ export const laneOf = ({ suite }) => (['connections', 'node-smoke', 'containers'
 export const CORE = {
   airflow: 'test/airflow/health.test.ts',
   containers: 'test/containers/story.test.ts',
+  python: 'test/python/static-checks.test.ts',
   vault: 'test/core/store.test.ts',
   web: 'test/web/journeys.test.ts',
 }

@@ -63,11 +63,11 @@ def main(source, target):
     quiet.without_masking()
     answer = {
         "uris": [
-            {name: attempt(lambda: kind(conn_id="x", uri=uri)) for name, kind in kinds.items()}
+            {name: attempt(lambda: kind(conn_id="x", uri=uri)) for name, kind in kinds.items()}  # noqa: B023
             for uri in order["uris"]
         ],
         "stored": [
-            {name: attempt(lambda: backend(secret, kind).get_connection("x")) for name, kind in kinds.items()}
+            {name: attempt(lambda: backend(secret, kind).get_connection("x")) for name, kind in kinds.items()}  # noqa: B023
             for secret in order["stored"]
         ],
         "fernet": fernet(order["fernet"]),

@@ -46,7 +46,7 @@ def in_tasks(text, count=1):
 def in_handler(text, state="failed"):
     """Evaluates the text below a frame like the one in which Airflow 3 runs a task's callbacks."""
     scope = {"__name__": "airflow.sdk.execution_time.task_runner", "outcome": outcome}
-    exec("def finalize(text, state): return outcome(text)", scope)
+    exec("def finalize(text, state): return outcome(text)", scope)  # noqa: S102
     return scope["finalize"](text, state)
 
 

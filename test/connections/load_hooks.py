@@ -16,10 +16,15 @@ if "PYTHONPATH" in os.environ:
 
 # Google's hook imports API clients that play no part in loading a key.
 for name in (
-    "google_auth_httplib2 gcloud.aio.auth.token google.api_core.client_options google.api_core.exceptions "
-    "googleapiclient googleapiclient.errors googleapiclient.http "
-    "airflow.providers.google.cloud._internal_client.secret_manager_client"
-).split():
+    "google_auth_httplib2",
+    "gcloud.aio.auth.token",
+    "google.api_core.client_options",
+    "google.api_core.exceptions",
+    "googleapiclient",
+    "googleapiclient.errors",
+    "googleapiclient.http",
+    "airflow.providers.google.cloud._internal_client.secret_manager_client",
+):
     sys.modules[name] = MagicMock()
 
 

@@ -12,7 +12,7 @@ with open(sys.argv[2], "a", buffering=1, encoding="utf-8") as log:
         at = time.time() * 1000
         try:
             result = {"value": backend.get_variable(sys.argv[1])}
-        except Exception as error:  # noqa: BLE001
+        except Exception as error:
             result = {"error": repr(error)}
         log.write(json.dumps({"at": at, "ended": time.time() * 1000, **result}) + "\n")
         time.sleep(1)

@@ -1,4 +1,4 @@
-/** Checks the package in `python/`, installs it with pip as the npm package ships it, and runs its tests. */
+/** Installs the package in `python/` with pip as the npm package ships it, and runs its tests. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -52,10 +52,7 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-it('passes ruff and mypy, and is installed with its types', async () => {
-  await tool('ruff', 'check', '--no-cache')
-  await tool('ruff', 'format', '--no-cache', '--diff')
-  await tool('mypy', '--cache-dir', join(root, '.cache/mypy'))
+it('is installed with its types', () => {
   expect(existsSync(join(site, 'pytest_plenum/py.typed'))).toBe(true)
   expect(readdirSync(site)).toContain(`pytest_plenum-${version}.dist-info`)
 })
