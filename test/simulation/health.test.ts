@@ -70,6 +70,15 @@ it('does not count a monitor that cannot log in as reporting a fault', async () 
   expect(await outcomesIn(world)).toEqual({ ...ALL_BROKEN, monitor: 'blind' })
 })
 
+it("finds no fault in a new role whose only credential is on Bob's machine", async () => {
+  const world = await startWorld()
+  for (const checkout of [world.alice, world.bob]) checkout.declaration = { ...checkout.declaration, teams: 'moving' }
+  const { status, output } = await world.run({ at: world.bob, line: 'up -e prod --yes' })
+  expect(status, output).toBe(0)
+  expect(world.alice.read('.plenum/credentials/prod/airflow/secret_id')).toBe('')
+  expect(await outcomesIn(world)).toMatchObject({ verify: 'green' })
+})
+
 it('does not take another problem for the fault', async () => {
   const world = await startWorld()
   const [broker, prices] = entriesOf(world.alice.declaration)

@@ -117,7 +117,10 @@ export class Oracle {
     const problems = ran.status === 0 ? [] : problemsIn(view, ran.stdout)
     const obstacle = await this.#obstacleOf(view, due, restoring !== undefined)
     const expected = obstacle === undefined ? due : [obstacle]
-    const unreported = expected.filter((fault) => !reports(problems, fault)).map(({ text }) => text)
+    // The last step of a restore tests the rotated logins. Until then, the unfinished restore is what must be reported.
+    const asReported = (fault: Fault): Fault =>
+      fault.kind === 'login' && restoring === 'everything' ? { ...fault, kind: 'restore' } : fault
+    const unreported = expected.filter((fault) => !reports(problems, asReported(fault))).map(({ text }) => text)
     if (unreported.length > 0)
       throw new Violation(
         'green',

@@ -224,9 +224,12 @@ export class World {
 
   /** Returns the credential currently in a role's credential folder on Alice's machine. */
   credential(role: string): Credential | undefined {
-    const read = (file: string): string => this.alice.read(`.plenum/credentials/prod/${role}/${file}`).trim()
-    const credential = { role_id: read('role_id'), secret_id: read('secret_id') }
-    return credential.secret_id === '' ? undefined : credential
+    // Bob has a new role's only credential if his command was the first to issue one.
+    for (const checkout of [this.alice, this.bob]) {
+      const read = (file: string): string => checkout.read(`.plenum/credentials/prod/${role}/${file}`).trim()
+      if (read('secret_id') !== '') return { role_id: read('role_id'), secret_id: read('secret_id') }
+    }
+    return undefined
   }
 
   /** Saves the connection `crm` as Airflow's UI does. */
