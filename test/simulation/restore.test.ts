@@ -46,6 +46,19 @@ it("fails `verify` until an entry's killed restore is repeated, while the other 
   expect(Object.fromEntries(await (await Oracle.watch(world)).checkHealth(true))).toEqual(broken)
 })
 
+it('fails `status` for a rejected login both during a killed restore and after it is repeated', async () => {
+  const { world, run, must, restore } = await backedUp()
+  await must('rotate warehouse --yes --after 0s')
+  const action = { at: world.alice, line: `${restore} -e prod`, as: 'admin' } as const
+  const killed = await world.run(action, { cut: { write: 4, arrives: false } })
+  expect(killed.cutAt).toMatch(/PATCH .*(?:ledger|warehouse)$/)
+  const outcomes = async (restoring?: 'everything') =>
+    Object.fromEntries(await (await Oracle.watch(world)).checkHealth(false, restoring))
+  expect(await outcomes('everything')).toEqual({ status: 'broken', monitor: 'broken' })
+  await run(restore)
+  expect(await outcomes()).toEqual({ status: 'broken', monitor: 'broken' })
+})
+
 it('reapplies the retirement of a secret ID whose role was revoked too', async () => {
   const { run, must, restore } = await backedUp()
   for (const line of [
