@@ -70,6 +70,13 @@ it('does not count a monitor that cannot log in as reporting a fault', async () 
   expect(await outcomesIn(world)).toEqual({ ...ALL_BROKEN, monitor: 'blind' })
 })
 
+it('makes each health command report a new role that has no credential yet', async () => {
+  const world = await startWorld()
+  world.alice.declaration = { ...world.alice.declaration, teams: 'moving' }
+  await must(world, 'apply')
+  expect(await outcomesIn(world)).toEqual(ALL_BROKEN)
+})
+
 it("finds no fault in a new role whose only credential is on Bob's machine", async () => {
   const world = await startWorld()
   for (const checkout of [world.alice, world.bob]) checkout.declaration = { ...checkout.declaration, teams: 'moving' }

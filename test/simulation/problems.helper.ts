@@ -45,6 +45,7 @@ const REPORTED_AS: Readonly<Record<Fault['kind'], readonly string[]>> = {
     'role-secret-id ROLE',
     'PlenumCredentialEnded ROLE',
     'PlenumVerifyFailing - ROLE: cannot log in',
+    'PlenumVerifyFailing - role ROLE has no live secret ID',
   ],
   denied: [...FAILED_LOOKUP, 'drift - (?:ENTRY|ROLE) is revoked', 'drift - \\d+ not applied:.*ROLE'],
   missing: MISSING,
