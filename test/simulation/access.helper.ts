@@ -53,7 +53,7 @@ export class Access {
     this.share(world.alice.declaration, true)
   }
 
-  /** Logs in as each role, using Alice's credential files, or Bob's if she has none. */
+  /** Logs in as each role, using Alice's credential files, or a colleague's if she has none. */
   async refresh(): Promise<void> {
     this.#tokens = new Map()
     for (const role of [...ROLES, 'monitor']) {

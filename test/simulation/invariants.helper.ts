@@ -142,7 +142,7 @@ export class Oracle {
     const token = this.access.token('monitor')
     if (token === undefined) return { kind: 'monitor login', text: 'the monitor cannot log in' }
     // The monitor's policy covers a new role only once the apply that adds the role has finished.
-    for (const { role } of due.filter(({ kind }) => kind === 'credential')) {
+    for (const role of new Set(due.flatMap((fault) => fault.role ?? []))) {
       const { status } = await vaults.prod.request('GET', `auth/approle/role/plenum-${hub}-${role}`, undefined, token)
       if (status === 403) return { kind: 'monitor policy', text: `the monitor may not check ${role}`, role }
     }

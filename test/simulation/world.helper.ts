@@ -3,7 +3,7 @@
  * clock. Alice's machine also runs the timers and holds the readers' credentials.
  */
 import { randomBytes } from 'node:crypto'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable, Writable } from 'node:stream'
@@ -224,10 +224,11 @@ export class World {
 
   /** Returns the credential currently in a role's credential folder on Alice's machine. */
   credential(role: string): Credential | undefined {
-    // Bob has a new role's only credential if his command was the first to issue one.
-    for (const checkout of [this.alice, this.bob]) {
-      const read = (file: string): string => checkout.read(`.plenum/credentials/prod/${role}/${file}`).trim()
-      if (read('secret_id') !== '') return { role_id: read('role_id'), secret_id: read('secret_id') }
+    // A new role's only credential is on the machine whose command issued it.
+    for (const person of ['alice', 'bob', 'chief']) {
+      const folder = join(this.folder, person, '.plenum/credentials/prod', role)
+      const read = (file: string): string => readFileSync(join(folder, file), 'utf8').trim()
+      if (existsSync(join(folder, 'secret_id'))) return { role_id: read('role_id'), secret_id: read('secret_id') }
     }
     return undefined
   }
