@@ -59,8 +59,11 @@ export class Access {
     for (const role of [...ROLES, 'monitor']) {
       const credential = this.#world.credential(role)
       if (credential === undefined) continue
-      const issued = this.#issued.get(credential.secret_id) ?? { role, ...credential }
-      this.#issued.set(credential.secret_id, issued)
+      // After a killed `revoke`, `up` pairs the old secret ID with the new role ID. Both pairs must end together.
+      const key = `${credential.role_id} ${credential.secret_id}`
+      const earlier = [...this.#issued.values()].find(({ secret_id }) => secret_id === credential.secret_id)
+      const issued = this.#issued.get(key) ?? { ...earlier, role, ...credential }
+      this.#issued.set(key, issued)
       const token = await this.#logIn(issued)
       if (issued.endedBy === undefined) issued.token = token ?? issued.token
       this.#tokens.set(role, token)
@@ -72,7 +75,7 @@ export class Access {
   }
 
   secretIds(): string[] {
-    return [...this.#issued.keys()]
+    return [...this.#issued.values()].map(({ secret_id }) => secret_id)
   }
 
   /** Marks a role's credentials as revoked or retired. Retiring leaves the current secret ID and all tokens valid. */

@@ -2,7 +2,6 @@
  * Simulation steps that add and revoke cluster administrators. The administrator `chief` always exists and logs in for
  * each command.
  */
-import { Checkout } from './checkout.helper.ts'
 import { CANARY, ROTATED } from './hub.helper.ts'
 import { type Action, type Context, drawSteps, type Kind, type Step } from './step.helper.ts'
 import { mustSucceed, rotationOf } from './value-steps.helper.ts'
@@ -29,7 +28,8 @@ async function requireChief({ world }: Context): Promise<void> {
 
 /** Runs `cluster harden` on a separate machine, because the timers' credentials would replace the operators' logins. */
 function harden({ world }: Context, options: string): Action {
-  const at = new Checkout('chief', world.folder, { head: world.alice.declaration })
+  const at = world.chief
+  at.declaration = world.alice.declaration
   return { at, as: AS_CHIEF, line: `cluster harden -e prod ${options}--password-file - --yes`, input: PASSWORD }
 }
 

@@ -45,12 +45,15 @@ export function dueIn(view: View, faults: readonly Fault[], { teams }: Declarati
     if (view === 'why' && entry?.section === 'secrets') return false
     if (view === 'why' && teams === 'moving' && teamOf(role) !== undefined) return false
     // The monitor's own role reads no values, so it needs the original's reader to compare a copy.
-    const reader = teams === 'apart' ? `team-${entry?.project}` : 'airflow'
-    if (view === 'monitor' && kind === 'outdated copy' && !canLogIn(reader)) return false
+    if (view === 'monitor' && kind === 'outdated copy' && !canLogIn(readerOfOriginal(entry, teams))) return false
     return SEEN_BY[kind].some((one) => one === view)
   })
   // `why` traces one lookup.
   return view === 'why' ? due.slice(0, 1) : due
+}
+
+export function readerOfOriginal(entry: Entry | undefined, teams: Declaration['teams']): string {
+  return teams === 'apart' ? `team-${entry?.project}` : 'airflow'
 }
 
 /** The monitor skips the checks that no step keeps passing. Its backup check also finds an unfinished restore. */

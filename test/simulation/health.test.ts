@@ -1,5 +1,6 @@
 /** Gives a hub one fault at a time, alone and next to a problem that makes a health command fail anyway. */
 import { expect, it } from 'vitest'
+import { ADMINISTRATOR_STEPS } from './administrator-steps.helper.ts'
 import { VIEWS } from './health.helper.ts'
 import { entriesOf } from './hub.helper.ts'
 import { Oracle } from './invariants.helper.ts'
@@ -77,10 +78,35 @@ it('makes each health command report a new role that has no credential yet', asy
   expect(await outcomesIn(world)).toEqual(ALL_BROKEN)
 })
 
+it("excuses a monitor that may not see a new role from that role's faults only", async () => {
+  const world = await startWorld()
+  const { prod } = world.vaults
+  const policy = 'sys/policies/acl/plenum-hub-monitor'
+  const before = (await prod.request('GET', policy)).body.data.policy
+  world.alice.declaration = { ...world.alice.declaration, teams: 'moving' }
+  await must(world, 'apply')
+  await prod.request('POST', policy, { policy: before })
+  expect(await outcomesIn(world)).toEqual({ ...ALL_BROKEN, monitor: 'blind' })
+  await destroySecretId(world, 'team-trading')
+  expect(await outcomesIn(world)).toEqual(ALL_BROKEN)
+})
+
 it("finds no fault in a new role whose only credential is on Bob's machine", async () => {
   const world = await startWorld()
   for (const checkout of [world.alice, world.bob]) checkout.declaration = { ...checkout.declaration, teams: 'moving' }
   const { status, output } = await world.run({ at: world.bob, line: 'up -e prod --yes' })
+  expect(status, output).toBe(0)
+  expect(world.alice.read('.plenum/credentials/prod/airflow/secret_id')).toBe('')
+  expect(await outcomesIn(world)).toMatchObject({ verify: 'green' })
+})
+
+it("finds no fault in a new role whose only credential is on the administrator's machine", async () => {
+  const world = await startWorld()
+  world.alice.declaration = { ...world.alice.declaration, teams: 'moving' }
+  await must(world, 'apply')
+  const context = { world, oracle: await Oracle.watch(world), step: { serial: 1 } }
+  const [harden] = await ADMINISTRATOR_STEPS['cluster harden'].plan(context)
+  const { status, output } = await world.run(harden)
   expect(status, output).toBe(0)
   expect(world.alice.read('.plenum/credentials/prod/airflow/secret_id')).toBe('')
   expect(await outcomesIn(world)).toMatchObject({ verify: 'green' })

@@ -1,6 +1,6 @@
 /** Checks the invariants after each command. docs/contributing/reliability.md lists them. */
 import { Access } from './access.helper.ts'
-import { dueIn, type Fault, lineOf, type Outcome, type View, VIEWS } from './health.helper.ts'
+import { dueIn, type Fault, lineOf, type Outcome, readerOfOriginal, type View, VIEWS } from './health.helper.ts'
 import { CANARY, entriesOf, type Entry, ROTATED, secretAt } from './hub.helper.ts'
 import { type Change, textOf, Values } from './model.helper.ts'
 import { problemsIn, reports } from './problems.helper.ts'
@@ -115,12 +115,12 @@ export class Oracle {
     this.checkOutput(ran)
     if (ran.status === 2) throw new Error(`plenum ${line} is not a valid check:\n${ran.output}`)
     const problems = ran.status === 0 ? [] : problemsIn(view, ran.stdout)
-    const obstacle = await this.#obstacleOf(view, due, restoring !== undefined)
-    const expected = obstacle === undefined ? due : [obstacle]
-    // The last step of a restore tests the rotated logins. Until then, the unfinished restore is what must be reported.
-    const asReported = (fault: Fault): Fault =>
-      fault.kind === 'login' && restoring === 'everything' ? { ...fault, kind: 'restore' } : fault
-    const unreported = expected.filter((fault) => !reports(problems, asReported(fault))).map(({ text }) => text)
+    // On a working hub too, a command that cannot check must say so.
+    const obstacles = await Promise.all(
+      (due.length > 0 ? due : [undefined]).map((fault) => this.#obstacleOf(view, fault, restoring)),
+    )
+    const expected = obstacles.flatMap((obstacle, index) => obstacle ?? due[index] ?? [])
+    const unreported = expected.filter((fault) => !reports(problems, fault)).map(({ text }) => text)
     if (unreported.length > 0)
       throw new Violation(
         'green',
@@ -131,22 +131,24 @@ export class Oracle {
         ].join('\n'),
       )
     if (due.length === 0) return ran.status === 0 ? 'green' : 'alerting'
-    return obstacle === undefined ? 'broken' : 'blind'
+    return obstacles.includes(undefined) ? 'broken' : 'blind'
   }
 
-  /** Returns what keeps a command from checking the lookups. The command must report that instead. */
-  async #obstacleOf(view: View, due: readonly Fault[], isRestoring: boolean): Promise<Fault | undefined> {
-    if (view === 'verify' && isRestoring) return { kind: 'restore', text: 'a restore is unfinished' }
-    if (view !== 'monitor') return undefined
-    const { vaults, hub } = this.world
+  /** Returns what keeps a command from checking a fault. The command must report that instead. */
+  async #obstacleOf(view: View, fault: Fault | undefined, restoring?: Restoring): Promise<Fault | undefined> {
+    const { vaults, hub, alice } = this.world
     const token = this.access.token('monitor')
-    if (token === undefined) return { kind: 'monitor login', text: 'the monitor cannot log in' }
+    if (view === 'monitor' && token === undefined) return { kind: 'monitor login', text: 'the monitor cannot log in' }
+    // The last step of a restore tests the rotated logins.
+    if ((view === 'verify' && restoring !== undefined) || (fault?.kind === 'login' && restoring === 'everything'))
+      return { kind: 'restore', text: 'a restore is unfinished' }
+    // A team still finds its copy, so only the original's reader can tell that the original is missing.
+    const role =
+      fault?.kind === 'missing original' ? readerOfOriginal(fault.entry, alice.declaration.teams) : fault?.role
+    if (view !== 'monitor' || role === undefined) return undefined
     // The monitor's policy covers a new role only once the apply that adds the role has finished.
-    for (const role of new Set(due.flatMap((fault) => fault.role ?? []))) {
-      const { status } = await vaults.prod.request('GET', `auth/approle/role/plenum-${hub}-${role}`, undefined, token)
-      if (status === 403) return { kind: 'monitor policy', text: `the monitor may not check ${role}`, role }
-    }
-    return undefined
+    const { status } = await vaults.prod.request('GET', `auth/approle/role/plenum-${hub}-${role}`, undefined, token)
+    return status === 403 ? { kind: 'monitor policy', text: `the monitor may not check ${role}`, role } : undefined
   }
 
   /** Returns the people whose exposure is not closed (docs/operate/incidents.md#replace-what-was-exposed). */

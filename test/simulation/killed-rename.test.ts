@@ -106,3 +106,19 @@ it('says how to finish a rename that blocks a change of `teams`', async () => {
   expect((await run('apart', rename)).output).toContain('set `teams` to the value that Vault uses')
   expect([(await run('moving', rename)).status, (await run('apart', apply)).status]).toEqual([0, 0])
 })
+
+it('leaves a half-copied ID that dev does not have to the rename, and fails `verify` until then', async () => {
+  const world = await startWorld()
+  const at = world.bob
+  const served = async () => (await world.contents('prod')).get('airflow/connections/trading/broker_v2')?.live?.password
+  const [rename, input] = [{ at, line: 'rename broker broker_v2 -e prod --yes' }, `${CANARY}newest`]
+  await world.run({ at, line: 'set broker password -e prod --yes', input })
+  await world.run(rename, { cut: { write: 4, arrives: true } })
+  expect(await served()).toBe(`${CANARY}broker-0`)
+  const { output } = await world.run({ at, line: 'promote --from dev --to prod --yes broker_v2' })
+  expect(output).toContain('1 not promoted')
+  const verified = await world.run({ at, line: 'verify -e prod' })
+  expect([verified.status, verified.output]).toEqual([1, expect.stringMatching(/broker.*unfinished/)])
+  await world.run(rename)
+  expect(await served()).toBe(input)
+})

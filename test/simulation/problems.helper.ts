@@ -33,7 +33,7 @@ const UNFINISHED = ['entry-unfinished ENTRY', 'PlenumVerifyFailing - .*ENTRY.* (
 const LISTED = '(?:.*ENTRY|.* and \\d+ more$)'
 /** Why entries are not at their paths while a change of `teams` is not applied. */
 const OTHER_LAYOUT = 'PlenumCheckFailed drift plenum.yaml has `teams: '
-const MISSING = [...FAILED_LOOKUP, OTHER_LAYOUT, 'entries ENTRY', `entries - \\d+ missing:${LISTED}`]
+const MISSING = [...FAILED_LOOKUP, ...UNFINISHED, OTHER_LAYOUT, 'entries ENTRY', `entries - \\d+ missing:${LISTED}`]
 
 /**
  * The problems that count as reporting each kind of fault, as patterns for the start of a problem. A pattern has words
@@ -49,7 +49,7 @@ const REPORTED_AS: Readonly<Record<Fault['kind'], readonly string[]>> = {
   ],
   denied: [...FAILED_LOOKUP, 'drift - (?:ENTRY|ROLE) is revoked', 'drift - \\d+ not applied:.*ROLE'],
   missing: MISSING,
-  'missing original': [...MISSING, ...UNFINISHED],
+  'missing original': MISSING,
   'missing copy': [...FAILED_LOOKUP, ...UNFINISHED, `drift - \\d+ (?:not applied|blocked):${LISTED}`],
   'outdated copy': [...FAILED_LOOKUP, ...UNFINISHED, `drift - \\d+ (?:not applied|blocked|changed in Vault):${LISTED}`],
   history: UNFINISHED,

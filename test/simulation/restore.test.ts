@@ -54,7 +54,7 @@ it('fails `status` for a rejected login both during a killed restore and after i
   expect(killed.cutAt).toMatch(/PATCH .*(?:ledger|warehouse)$/)
   const outcomes = async (restoring?: 'everything') =>
     Object.fromEntries(await (await Oracle.watch(world)).checkHealth(false, restoring))
-  expect(await outcomes('everything')).toEqual({ status: 'broken', monitor: 'broken' })
+  expect(await outcomes('everything')).toEqual({ status: 'blind', monitor: 'blind' })
   await run(restore)
   expect(await outcomes()).toEqual({ status: 'broken', monitor: 'broken' })
 })

@@ -130,7 +130,7 @@ class Run {
     if (step.usesGit && at.push()) world.log.push(`${at.name}$ git commit -a && git push`)
     if (own === undefined) await this.#oracle.access.refresh()
     const health = await this.#oracle.checkHealth(step.serial % 8 === 0 || step.kind === 'repair', this.#restoring())
-    const isBroken = health.some(([, outcome]) => outcome === 'broken')
+    const isBroken = health.some(([, outcome]) => outcome === 'broken' || outcome === 'blind')
     const hasIncident = (await this.#oracle.openIncidents()).length > 0
     this.#brokenFor = isBroken ? this.#brokenFor + 1 : 0
     this.#incidentFor = hasIncident ? this.#incidentFor + 1 : 0

@@ -2,7 +2,7 @@
 import type { Checkout } from './checkout.helper.ts'
 import { entriesOf, type Entry, ROTATED, SECRET_FIELDS, secretAt, VARIABLES } from './hub.helper.ts'
 import type { Oracle } from './invariants.helper.ts'
-import { isHalfMoved, type Orders, secretsIn, textOf } from './model.helper.ts'
+import { isHalfMoved, type Orders, secretsIn, servedIn, textOf } from './model.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
 import { type Environment, IMPORT, legacyFile, type Ran, SYNC } from './world.helper.ts'
 
@@ -287,7 +287,11 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
         copiesHistoryOf: 'dev',
         // A field that comes from an env file gets prod's value, regardless of the value in dev.
         restores: at.variables()[VARIABLES[entry.name] ?? ''],
-        unfinished: () => (oracle.values.prod.halfway.has(entry.path) ? [`${entry.path} has an old version`] : []),
+        unfinished() {
+          // An ID that dev does not have is listed as not promoted, so it stays as a killed rename left it.
+          const isInDev = servedIn(oracle.values.dev.contents).some(({ id }) => id === entry.id)
+          return isInDev && oracle.values.prod.halfway.has(entry.path) ? [`${entry.path} has an old version`] : []
+        },
       }
       return [...sets.map((action) => ({ ...action, isPreparation: true })), promotion]
     },

@@ -1,9 +1,9 @@
 /**
  * Everything around the hub: two Vaults, the checkouts, the pipeline's settings, Airflow's database, the provider and the
- * clock. Alice's machine also runs the timers and holds the readers' credentials.
+ * clock. Alice's machine also runs the timers and the health commands.
  */
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable, Writable } from 'node:stream'
@@ -67,6 +67,8 @@ export class World {
   readonly repository: Repository
   readonly alice: Checkout
   readonly bob: Checkout
+  /** The cluster administrator's checkout. */
+  readonly chief: Checkout
   /** The pipeline's checkout. Its `variables` file represents the pipeline's settings. */
   readonly pipeline: Checkout
   /** The checkout with real git history, for the steps that depend on it. */
@@ -91,6 +93,7 @@ export class World {
     this.repository = { head: this.firstDeclaration }
     this.alice = new Checkout('alice', this.folder, this.repository)
     this.bob = new Checkout('bob', this.folder, this.repository)
+    this.chief = new Checkout('chief', this.folder, this.repository)
     this.pipeline = new Checkout('pipeline', this.folder, this.repository)
     this.carol = new Clone('carol', this.folder, this.repository)
     this.laptop = new Clone('laptop', this.folder, this.repository)
@@ -222,13 +225,11 @@ export class World {
     if (!this.isReal) vi.setSystemTime(Date.now() + milliseconds)
   }
 
-  /** Returns the credential currently in a role's credential folder on Alice's machine. */
+  /** Returns a role's credential from Alice's machine or, if she has none, from the machine that issued it. */
   credential(role: string): Credential | undefined {
-    // A new role's only credential is on the machine whose command issued it.
-    for (const person of ['alice', 'bob', 'chief']) {
-      const folder = join(this.folder, person, '.plenum/credentials/prod', role)
-      const read = (file: string): string => readFileSync(join(folder, file), 'utf8').trim()
-      if (existsSync(join(folder, 'secret_id'))) return { role_id: read('role_id'), secret_id: read('secret_id') }
+    for (const checkout of [this.alice, this.bob, this.chief]) {
+      const read = (file: string): string => checkout.read(`.plenum/credentials/prod/${role}/${file}`).trim()
+      if (read('secret_id') !== '') return { role_id: read('role_id'), secret_id: read('secret_id') }
     }
     return undefined
   }
