@@ -24,6 +24,13 @@ async function openIncident(world: World): Promise<void> {
   await must(world, 'people remove leaver')
 }
 
+async function harden(world: World): Promise<void> {
+  const context = { world, oracle: await Oracle.watch(world), step: { serial: 1 } }
+  const [action] = await ADMINISTRATOR_STEPS['cluster harden'].plan(context)
+  const { status, output } = await world.run(action)
+  expect(status, output).toBe(0)
+}
+
 async function destroySecretId(world: World, role: string): Promise<void> {
   await world.vaults.prod.request('POST', `auth/approle/role/plenum-hub-${role}/secret-id/destroy`, {
     secret_id: world.credential(role).secret_id,
@@ -104,12 +111,21 @@ it("finds no fault in a new role whose only credential is on the administrator's
   const world = await startWorld()
   world.alice.declaration = { ...world.alice.declaration, teams: 'moving' }
   await must(world, 'apply')
-  const context = { world, oracle: await Oracle.watch(world), step: { serial: 1 } }
-  const [harden] = await ADMINISTRATOR_STEPS['cluster harden'].plan(context)
-  const { status, output } = await world.run(harden)
-  expect(status, output).toBe(0)
+  await harden(world)
   expect(world.alice.read('.plenum/credentials/prod/airflow/secret_id')).toBe('')
   expect(await outcomesIn(world)).toMatchObject({ verify: 'green' })
+})
+
+it("reports a killed move although the new role's only credential is on another machine", async () => {
+  const world = await startWorld()
+  world.alice.declaration = { ...world.alice.declaration, teams: 'moving' }
+  const { cutAt } = await world.run(
+    { at: world.alice, line: 'up -e prod --yes' },
+    { cut: { write: 12, arrives: true } },
+  )
+  expect(cutAt).toMatch(/\/data\/airflow\/connections\/\w+$/)
+  await harden(world)
+  expect(await outcomesIn(world)).toEqual(ALL_BROKEN)
 })
 
 it('does not take another problem for the fault', async () => {

@@ -28,12 +28,13 @@ const FAILED_LOOKUP = [
   'verify-role ROLE .*ENTRY',
   'PlenumVerifyFailing - ROLE: .*ENTRY',
 ]
-const UNFINISHED = ['entry-unfinished ENTRY', 'PlenumVerifyFailing - .*ENTRY.* (?:unfinished|interrupted)']
+const UNFINISHED_ALERT = 'PlenumVerifyFailing - .*ENTRY.* (?:unfinished|interrupted)'
+const UNFINISHED = ['entry-unfinished ENTRY', UNFINISHED_ALERT]
 /** `status` names only the first three entries of a list. */
 const LISTED = '(?:.*ENTRY|.* and \\d+ more$)'
 /** Why entries are not at their paths while a change of `teams` is not applied. */
 const OTHER_LAYOUT = 'PlenumCheckFailed drift plenum.yaml has `teams: '
-const MISSING = [...FAILED_LOOKUP, ...UNFINISHED, OTHER_LAYOUT, 'entries ENTRY', `entries - \\d+ missing:${LISTED}`]
+const MISSING = [...FAILED_LOOKUP, OTHER_LAYOUT, 'entries ENTRY', `entries - \\d+ missing:${LISTED}`]
 
 /**
  * The problems that count as reporting each kind of fault, as patterns for the start of a problem. A pattern has words
@@ -48,8 +49,9 @@ const REPORTED_AS: Readonly<Record<Fault['kind'], readonly string[]>> = {
     'PlenumVerifyFailing - role ROLE has no live secret ID',
   ],
   denied: [...FAILED_LOOKUP, 'drift - (?:ENTRY|ROLE) is revoked', 'drift - \\d+ not applied:.*ROLE'],
-  missing: MISSING,
-  'missing original': MISSING,
+  // Without a new role's credential, the monitor sees only that the move to the role's paths is unfinished.
+  missing: [...MISSING, UNFINISHED_ALERT],
+  'missing original': [...MISSING, ...UNFINISHED],
   'missing copy': [...FAILED_LOOKUP, ...UNFINISHED, `drift - \\d+ (?:not applied|blocked):${LISTED}`],
   'outdated copy': [...FAILED_LOOKUP, ...UNFINISHED, `drift - \\d+ (?:not applied|blocked|changed in Vault):${LISTED}`],
   history: UNFINISHED,
