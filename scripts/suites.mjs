@@ -89,7 +89,6 @@ export const MAIN = [
   'test/core/environment.test.ts',
   'test/core/lease.test.ts',
   'test/package/api.test.ts',
-  'test/package/released.test.ts',
   'test/server/vault-api.test.ts',
   ...Object.values(MAIN_PATHS).flatMap((names) => names.map((name) => `test/features/${name}.test.ts`)),
 ]

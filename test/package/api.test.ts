@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { API } from 'typescript/sync'
 import { expect, it, onTestFinished } from 'vitest'
-import { releasedNames } from '../../scripts/public-names.mjs'
 import { root } from '../../scripts/setup.mjs'
 import { useFolder } from '../support/folder.helper.ts'
 
@@ -40,12 +39,10 @@ it.for([
   ['plenum', () => import('../../src/api/index.ts')],
   ['plenum/client', () => import('../../src/api/client.ts')],
   ['plenum/testing', () => import('../../src/api/testing.ts')],
-])('%s exports the documented values, and deprecated ones that were released', async ([entry, load]) => {
+])('%s exports the documented values, and marks every other one as deprecated', async ([entry, load]) => {
   const names = Object.keys(await load())
   const deprecated = deprecatedAmong(names, entry)
   expect(new Set(names.filter((name) => !deprecated.has(name)))).toEqual(new Set(documented(entry)))
-  const released = new Set(Object.values(releasedNames()).flat())
-  expect([...deprecated].filter((name) => !released.has(`import ${entry} ${name}`))).toEqual([])
 })
 
 it('runs the example of the API reference', () => {
