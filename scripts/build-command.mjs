@@ -61,8 +61,15 @@ const indexes = new Map(chunks.map(({ fileName }, index) => [fileName, index]))
 const withLazyBuiltins = (code) =>
   code.replaceAll(/^(let (\w+) = require\("node:[^"]+")\);$(?!\n\2 = )/gm, '$1, true);')
 
+/** A module has no keys until a property is read. So a module that is used whole, as in `Object.values`, is read at once. */
+const withWholeModules = (code) =>
+  code.replaceAll(/^const (require_[\w$]+) = require\("\.[^"]+"\);$/gm, (line, name) => {
+    const wholeUses = code.split(name).filter((after, at) => at > 0 && !/^[\w$.]/.test(after))
+    return wholeUses.length > 1 ? `${line} void ${name}.default;` : line
+  })
+
 function sourceOf({ fileName, code, facadeModuleId }) {
-  const linked = (facadeModuleId?.startsWith(dist) ? withLazyBuiltins(code) : code)
+  const linked = (facadeModuleId?.startsWith(dist) ? withWholeModules(withLazyBuiltins(code)) : code)
     .replaceAll(/\brequire\("(\.[^"]+)"\)/g, (_, path) => `require(${indexes.get(posix.join(fileName, '..', path))})`)
     .replaceAll(/\bimport\("/g, '$host.import("')
     // A re-export must not run the module that it comes from.
