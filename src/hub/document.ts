@@ -209,7 +209,7 @@ class NodeReader {
     const complaint = numberComplaint(value, scalar.source ?? '')
     if (complaint === undefined) return value
     const { text, lossy } = complaint
-    const hint = 'put the value in quotes to store it exactly as written'
+    const hint = `put the value in quotes to store it exactly as written${lossy ? '' : ', or write the number in its shortest form'}`
     const spot = { path: [...this.#path], on: 'value' } as const
     this.#findings[lossy ? 'error' : 'warning'](spot, { code: 'hub-number', text, hint })
     return lossy ? 0 : value
@@ -253,5 +253,5 @@ function numberComplaint(value: number, source: string): NumberComplaint | undef
   }
   if (String(value) === source) return undefined
   // YAML reads `007`, `1.10` and `0x1F` as numbers, but the author may have meant strings.
-  return { text: 'this value is parsed as a number and will not be stored exactly as written', lossy: false }
+  return { text: 'this value is parsed as a number and would not be stored exactly as written', lossy: false }
 }

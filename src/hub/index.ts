@@ -101,7 +101,7 @@ export {
   revokedFolder,
   revokedPath,
 } from './layout.ts'
-export { loadHub, type LoadOptions, type ReferenceCheck } from './load.ts'
+export { isMisreadValue, loadHub, type LoadOptions, type ReferenceCheck } from './load.ts'
 export {
   copyMarks,
   type CustomMetadata,

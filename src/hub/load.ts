@@ -15,7 +15,7 @@ import { type HubFiles, readEnvLayers } from './env-layers.ts'
 import type { EnvSource } from './dotenv.ts'
 import { withoutEmptyKeys } from './empty-keys.ts'
 import { docPath, explainIssues } from './explain.ts'
-import type { BrokenReference, HubResult } from './hub.ts'
+import type { BrokenReference, HubMessage, HubResult } from './hub.ts'
 import { type Complaint, type DocPath, dottedPath } from './messages.ts'
 import { type DraftEntry, normalise } from './normalise.ts'
 import { withOverrides } from './overrides.ts'
@@ -77,12 +77,15 @@ export function loadHub(options: LoadOptions): HubResult {
   const broken: BrokenReference[] | undefined =
     references === 'by-project' && draft.hub.teams === 'apart' ? [] : undefined
   checkRules({ draft, document, findings, env, files, layers, project, broken })
-  const malformed = broken === undefined ? [] : malformedReferences(document, draft.entries)
-  broken?.push(...malformed)
-  const errors = findings.errors.filter((error) => malformed.every(({ message }) => message !== error))
   // When loading one project, hide the warnings about other teams' project files.
   const others = new Set([...document.projectFiles].flatMap(([name, path]) => (name === project ? [] : path)))
-  const warnings = findings.warnings.filter(({ at }) => project === undefined || !others.has(at.file))
+  const shown = findings.warnings.filter(({ at }) => project === undefined || !others.has(at.file))
+  const misread = references === 'unchecked' ? [] : shown.filter(isMisreadValue)
+  const warnings = shown.filter((message) => !misread.includes(message))
+  const found = [...findings.errors, ...misread.map((message) => ({ ...message, severity: 'error' as const }))]
+  const malformed = broken === undefined ? [] : malformedReferences(plain ?? null, found, draft.entries)
+  broken?.push(...malformed)
+  const errors = found.filter((error) => malformed.every(({ message }) => message !== error))
   const hub = {
     ...draft.hub,
     ...(document.unread === undefined ? {} : { onlyFor: alone }),
@@ -92,15 +95,24 @@ export function loadHub(options: LoadOptions): HubResult {
 }
 
 /**
+ * Whether a message is about a value that would not be stored as its author meant, such as `${NAME}` or `007`. Commands
+ * that need values refuse it. For the others it stays a warning, so that it cannot block `plenum revoke`.
+ */
+export function isMisreadValue({ code }: HubMessage): boolean {
+  return code === 'hub-reference' || code === 'hub-number'
+}
+
+/**
  * Converts errors about malformed references to `BrokenReference` objects, so that each error blocks one project
  * instead of the whole hub. The affected entries stay in the hub, without their malformed fields.
  */
 function malformedReferences(
-  { plain = null, findings }: HubDocument,
+  plain: Json,
+  errors: readonly HubMessage[],
   entries: readonly DraftEntry[],
 ): BrokenReference[] {
-  const malformed = findings.errors.flatMap((message) => {
-    if (message.code !== 'hub-reference') return []
+  const malformed = errors.flatMap((message) => {
+    if (!isMisreadValue(message)) return []
     const found = entries.find(({ path }) => `${message.path}.`.startsWith(`${dottedPath(path)}.`))
     if (found === undefined) return []
     return { entry: found.entry, field: message.path.slice(dottedPath(found.path).length + 1) || 'value', message }

@@ -354,7 +354,7 @@ class EntryReader {
     const hint = `did you mean ${keyword}? If not, wrap the mapping in { literal: … }`
     this.#document.findings.warning(
       { path, on: 'value' },
-      { code: 'hub-reference', text: 'this mapping is not a reference and will be stored as a literal value', hint },
+      { code: 'hub-reference', text: 'this mapping is not a reference and would be stored as a literal value', hint },
     )
   }
 
@@ -383,7 +383,7 @@ function withoutRule(raw: Json): { readonly value: Json; readonly rule?: Json | 
  */
 const MALFORMED_FILE_REFERENCE: Complaint = {
   code: 'hub-reference',
-  text: 'this mapping is not a file reference and will be stored as a literal value',
+  text: 'this mapping is not a file reference and would be stored as a literal value',
   hint: 'to read the file, use { file: { path: …, encoding: … } }; otherwise wrap the mapping in { literal: … }',
 }
 

@@ -103,8 +103,8 @@ export const HUB = {
   },
   'hub-number': {
     happened:
-      'a number has too many digits or is infinite, so Airflow would get a different value. If only the formatting would change, such as `007` to `7`, this is a warning instead of an error',
-    fix: 'put the number in quotes',
+      'Airflow would get a number in another form than it is written, such as `7` for `007`, or the number is too long or infinite',
+    fix: 'put the number in quotes, or write it in its shortest form',
   },
   'hub-env-var': {
     happened:
@@ -167,7 +167,7 @@ export const HUB = {
   },
   'hub-reference': {
     happened:
-      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. A value that only resembles a reference is treated as plain data and gets a warning. Examples are `${NAME}`, which Plenum does not expand, and some uses of `{ file: …, encoding: … }`',
+      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. Or a value only resembles a reference, such as `${NAME}`, which Plenum does not expand',
     fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#value-sources)). If the value is not a reference, use `{ literal: … }`',
   },
   'hub-same-path': {

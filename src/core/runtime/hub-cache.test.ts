@@ -112,6 +112,14 @@ it.each(
     expect(world.load(references)).toEqual(loadHub(world.options(references)))
 })
 
+it.each(['"${PLANTED}"', '007', '{ evn: MY_KEY }'])('refuses the value %s only where values are needed', (value) => {
+  const world = cachedHub()
+  world.text = HUB.replace('v7: text', `v7: ${value}`)
+  const about = { path: 'projects.two.variables.v7' }
+  expect(world.load('unchecked')).toMatchObject({ kind: 'hub', warnings: [about, { code: 'hub-no-owner' }] })
+  expect(world.load('required')).toMatchObject({ errors: [about], warnings: [{ code: 'hub-no-owner' }] })
+})
+
 it('does not open a project file that has become a link to a credential', () => {
   const world = cachedHub()
   world.links['/hub/one.yaml'] = '/home/user/.vault-token'

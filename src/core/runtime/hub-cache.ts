@@ -10,6 +10,7 @@ import {
   type Hub,
   type HubMessage,
   type HubResult,
+  isMisreadValue,
   type LoadOptions,
   loadHub,
 } from '../../hub/index.ts'
@@ -41,7 +42,9 @@ export function loadCachedHub(options: LoadOptions, cache: Cache | undefined): H
   }
   const unchecked = { ...options, references: 'unchecked' } as const
   const result = readHub(unchecked, store, seed) ?? loadAndStore(unchecked, store, seed)
-  if (references === 'unchecked' || (result.kind === 'hub' && referencesAreClean(result.hub, options))) return result
+  if (references === 'unchecked') return result
+  if (result.kind === 'hub' && !result.warnings.some(isMisreadValue) && referencesAreClean(result.hub, options))
+    return result
   // Messages about references need positions, which only the parser has.
   return loadHub(options)
 }

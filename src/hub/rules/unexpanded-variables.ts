@@ -1,6 +1,6 @@
 /**
- * Warns about `${NAME}` in a string. Unlike .env and Compose files, plenum.yaml does not expand variables. Wherever a
- * literal is allowed, wrapping the string in `{ literal: … }` suppresses the warning.
+ * Reports `${NAME}` in a string. Unlike .env and Compose files, plenum.yaml does not expand variables. Wherever a
+ * literal is allowed, wrapping the string in `{ literal: … }` allows it.
  */
 import { isVariableName } from '../messages.ts'
 import type { DraftField } from '../normalise.ts'
@@ -12,7 +12,7 @@ export function checkUnexpandedVariables({ draft, findings }: RuleContext): void
   for (const field of draft.entries.flatMap(({ fields }) => fields)) {
     const name = typeof field.literal === 'string' ? VARIABLE.exec(field.literal)?.groups?.['name'] : undefined
     if (name === undefined) continue
-    const text = '${…} is not expanded in plenum.yaml, so this string is stored exactly as written'
+    const text = '${…} is not expanded in plenum.yaml, so this string would be stored exactly as written'
     findings.warning({ path: field.path, on: 'value' }, { code: 'hub-reference', text, hint: hintFor(field, name) })
   }
 }

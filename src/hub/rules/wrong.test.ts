@@ -44,7 +44,7 @@ const WRONG: readonly Case[] = [
   ['a duplicate key', variable('a', 'x\n  a: y'), `error hub-duplicate-key at ${AT}.variables.a`],
   ['a number with too many digits', variable('a', '12345678901234567890'), `error hub-number at ${AT}.variables.a`],
   ['an infinite number', variable('a', '.inf'), `error hub-number at ${AT}.variables.a`],
-  ['a number in non-canonical form', variable('a', '007'), `warning hub-number at ${AT}.variables.a`],
+  ['a number in non-canonical form', variable('a', '007'), `error hub-number at ${AT}.variables.a`],
   // Structure
   ['an empty file', '', 'error hub-type at '],
   ['a list', '[]', 'error hub-type at '],
@@ -152,9 +152,9 @@ const WRONG: readonly Case[] = [
   ],
   ['a generated URI', uri('{ generate: {} }'), `error hub-reference at ${AT}.connections.a.uri`],
   // ${NAME}, which other file formats would expand but plenum.yaml does not
-  ['${NAME} as a host', connection('host: "${DB_HOST}"'), `warning hub-reference at ${AT}.connections.a.host`],
-  ['${NAME} in extra', connection('extra: { x: "a${B:-c}" }'), `warning hub-reference at ${AT}.connections.a.extra.x`],
-  ['${NAME} as a variable', variable('a', '${planted}'), `warning hub-reference at ${AT}.variables.a`],
+  ['${NAME} as a host', connection('host: "${DB_HOST}"'), `error hub-reference at ${AT}.connections.a.host`],
+  ['${NAME} in extra', connection('extra: { x: "a${B:-c}" }'), `error hub-reference at ${AT}.connections.a.extra.x`],
+  ['${NAME} as a variable', variable('a', '${planted}'), `error hub-reference at ${AT}.variables.a`],
   // References
   [
     'an unknown kind of reference',
@@ -357,12 +357,12 @@ const WRONG: readonly Case[] = [
   [
     'a variable whose value looks like a file reference',
     variable('a', '{ file: f, encoding: base64 }'),
-    `warning hub-reference at ${AT}.variables.a`,
+    `error hub-reference at ${AT}.variables.a`,
   ],
   [
     'a value in extra that looks like a file reference',
     connection('extra: { x: { file: f, newline: keep } }'),
-    `warning hub-reference at ${AT}.connections.a.extra.x`,
+    `error hub-reference at ${AT}.connections.a.extra.x`,
   ],
   // Missing spaces
   [
