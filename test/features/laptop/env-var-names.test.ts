@@ -11,6 +11,7 @@ it('fills a clone name by name without editing plenum.yaml, and says which names
   await run('set TILL_KEY --yes', 'planted')
   for (const command of ['show', 'why', 'history', 'export dotenv'])
     expect(await run(`${command} MAIL_KEY`, '', 1)).toContain('`plenum set MAIL_KEY`')
+  expect(await run('export dotenv', '', 1)).toMatch(/env MAIL_KEY .*\[export-incomplete\]/)
   expect(await run('list --problems _KEY')).toMatch(/^PROJECT.*\nshop +env +MAIL_KEY .*no value\n$/)
   await run('set MAIL_KEY --yes', 'planted')
   expect(await run('add env MAIL_KEY --yes', 'planted-other', 1)).toContain('already exists')

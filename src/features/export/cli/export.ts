@@ -30,11 +30,7 @@ export async function exportCommand(
     exportEntries(hub, { format, quoting, project, ids, dryRun, observer: screen, signal }),
   )
   const { text, ...report } = result
-  // Earlier releases exported no environment variables, so only one that was asked for can fail a pipeline.
-  const optional = result.leftOut.filter(({ kind }) => kind === 'env' && ids.length === 0)
-  for (const { id, reason, hint } of optional) screen.warn(`${id} was not exported: ${reason}`, hint)
-  const leftOut = result.leftOut.filter((one) => !optional.includes(one))
-  const isOk = reportGaps({ ...result, leftOut }, screen, project !== undefined)
+  const isOk = reportGaps(result, screen, project !== undefined)
   const isComplete = result.leftOut.length === 0 && result.unseenFolders.length === 0
   // Write nothing if every entry failed, so that an empty export cannot replace a good one.
   const isWritten = isOk || result.exported.length > 0
@@ -48,7 +44,7 @@ export async function exportCommand(
     const plaintext = text.reveal()
     screen.verbatim(screen.io.stdout.isTTY === true ? plaintext.split('\n').map(visible).join('\n') : plaintext)
   }
-  screen.say(isWritten ? summary(result, format, out, isOk && optional.length === 0) : 'Nothing was exported.')
+  screen.say(isWritten ? summary(result, format, out, isOk) : 'Nothing was exported.')
   if (isWritten && out !== undefined && format !== 'dotenv' && !/\.json$/i.test(out))
     screen.warn("Airflow's import command requires a file name that ends in .json")
   if (result.serviceSecrets > 0)
