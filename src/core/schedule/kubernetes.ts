@@ -208,9 +208,8 @@ function accountOf(
   if (!NAMESPACE_NAME.test(namespace))
     throw usageError('invalid --namespace: expected a name with only lower-case letters, digits and hyphens')
   if (runsAirflowIn(target, namespace))
-    warn(
-      observer,
-      `Airflow also runs in namespace ${namespace}, and anyone who can create pods there can use the job's access to Vault`,
+    throw usageError(
+      `Airflow also runs in namespace ${namespace}, and anyone who can create pods there could use the job's access to Vault`,
       "use a separate namespace for the job: by default, the chart's workers and triggerer can create pods in Airflow's namespace",
     )
   return platform && loginOfAccount(platform, { namespace, name })

@@ -73,11 +73,17 @@ it('uses the stored login for a job without --namespace, and does not connect to
   expect(stderr).toContain('does not inherit AWS_REGION')
 })
 
-it("warns about using Airflow's namespace, and writes no job if its role cannot be written", async () => {
+it("refuses Airflow's namespace", async () => {
   declare(POD_LOGIN)
   const { status, stderr } = await schedule('--to s3://backups/plenum --namespace airflow')
-  expect([status, existsSync(join(folder, 'schedule'))]).toEqual([1, false])
+  expect([status, existsSync(join(folder, 'schedule'))]).toEqual([2, false])
   expect(stderr).toContain('anyone who can create pods there')
+})
+
+it('writes no job if its role cannot be written', async () => {
+  declare(POD_LOGIN)
+  const { status, stderr } = await schedule('--to s3://backups/plenum --namespace jobs')
+  expect([status, existsSync(join(folder, 'schedule'))]).toEqual([1, false])
   expect(stderr).toContain('not logged in')
 })
 
