@@ -11,6 +11,8 @@ it.each([
   [{ command: 'uses', ...PIPELINE }, 'announce'],
   [{ command: 'uses', ...SCRIPT, trust: true }, 'accept'],
   [{ command: 'adopt', ...SCRIPT, yes: true }, 'accept'],
+  [{ command: 'adopt', ...SCRIPT, yes: true, dryRun: true }, 'refuse'],
+  [{ command: 'apply', ...TERMINAL, yes: true, dryRun: true }, 'ask'],
   [{ command: 'adopt', ...PIPELINE, dryRun: true }, 'refuse'],
   [{ command: 'import', ...PIPELINE, dryRun: true }, 'refuse'],
   [{ command: 'import', ...SCRIPT, yes: true }, 'announce'],

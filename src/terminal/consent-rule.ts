@@ -50,7 +50,8 @@ export function consentRule(situation: ConsentSituation): ConsentRule {
   const isInspecting = (dryRun || INSPECTING.has(command)) && (!isPipeline || NEVER_A_PIPELINE_STEP.has(command))
   // Some CI runners give a job a terminal, but no one is there to answer a prompt.
   const canAsk = interactive && !isPipeline
-  if (trust || (yes && (isInspecting || canAsk))) return { action: 'accept', isInspecting }
+  // A dry run has nothing to confirm, so its `--yes` answers no question.
+  if (trust || (yes && !dryRun && (isInspecting || canAsk))) return { action: 'accept', isInspecting }
   return { action: canAsk ? 'ask' : isInspecting ? 'refuse' : 'announce', isInspecting }
 }
 

@@ -228,7 +228,8 @@ describe('a Vault in plenum.yaml', () => {
 
     expect((await run(place, 'trust remove')).stderr).toContain('no longer trusted')
     expect(await sentBy(place, 'uses')).toEqual([])
-    expect(await sentBy(place, 'adopt --dry-run --yes')).toEqual(['planted-token'])
+    expect(await sentBy(place, 'adopt --dry-run --yes')).toEqual([])
+    expect(await sentBy(place, 'adopt --dry-run --trust')).toEqual(['planted-token'])
     expect(await sentBy(place, 'uses')).toEqual(['planted-token'])
   })
 
@@ -354,7 +355,7 @@ describe("a database in Airflow's settings", () => {
   it('needs new consent when the URL uses a shell variable, and stores no value', async () => {
     const line = 'import airflow-db --airflow-home . --dry-run'
     const place = embedded(cfgWith('airflow:planted-own'))
-    expect(await sentBy(place, `${line} --yes`)).toEqual(['planted-own'])
+    expect(await sentBy(place, `${line} --trust`)).toEqual(['planted-own'])
     write(place.hub, { 'airflow.cfg': cfgWith('airflow:$CLOUD_KEY').replace(/\n$/, '_$CLOUD_KEY\n') })
     expect(await sentBy(place, line)).toEqual([])
     expect((await run(place, `${line} --trust`)).stderr).toContain('/airflow_${CLOUD_KEY} with the variable CLOUD_KEY')
