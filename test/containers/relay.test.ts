@@ -30,14 +30,14 @@ it('notices a wrong password, although the image trusts loopback', async () => {
   expect(await failure('plenum rotate --check --trust')).toContain('stock is stale')
 })
 
-it("names a copy of the password in another container, but not the database's own", async () => {
+it("refuses while another container has the login, and names its copies but not the database's own", async () => {
   const copies =
     '{ db: { environment: { OWN_PASSWORD: kanary-first } }, report: { image: postgres:16, command: sleep infinity, init: true, environment: { REPORT_PASSWORD: kanary-first, REPORT_URL: postgres://clerk:kanary-first@db } } }'
   await user.run(
     `echo 'services: ${copies}' >more.yaml; docker compose -f compose.yaml -f more.yaml up -d --wait db report`,
   )
-  expect(await failure('plenum rotate stock --dry-run')).toContain(
-    'this password in REPORT_PASSWORD, REPORT_URL, which',
+  expect(await failure('plenum rotate stock --yes')).toMatch(
+    /this password in REPORT_PASSWORD, REPORT_URL, which.*\[rotation-provider\]/,
   )
   await user.run('docker compose -f compose.yaml -f more.yaml rm -fsv report')
 })

@@ -1,5 +1,7 @@
-/** Warns before a rotation if containers have the password in a variable that Plenum does not fill. */
+/** Before a rotation, looks for the password in containers' variables that Plenum does not fill. */
 import { isSecretName } from '../../airflow/detect/index.ts'
+import { connectionEnvName } from '../../airflow/ids.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -10,8 +12,11 @@ import { locationOf } from '../../core/workloads/location.ts'
 import { asConnection } from '../../hub/database-users.ts'
 import { type Subject, textsOf } from './subject.ts'
 
-/** Only warns, because a stock password may be equal by chance. */
-export async function warnOfContainerCopies(
+/**
+ * Refuses if a URL has this very login. Another copy only gets a warning, because a stock password may be equal by chance.
+ * @throws {CommandError}
+ */
+export async function checkContainerCopies(
   session: Session,
   { entry, rule, current, content }: Subject,
 ): Promise<void> {
@@ -19,7 +24,8 @@ export async function warnOfContainerCopies(
   const containers = await findCheckoutContainers(session, session.signal)
   if (!Array.isArray(containers)) return
   const filled = new Set(entry.declared?.envVars?.map(({ name }) => name))
-  const host = asConnection(entry.kind, textsOf(content)).get('host')?.reveal() ?? ''
+  const fields = asConnection(entry.kind, textsOf(content))
+  const [host = '', login = ''] = ['host', 'login'].map((name) => fields.get(name)?.reveal())
   // The database's own variable only creates the user at its first start.
   const clients = containers.filter(({ isRunning, names }) => isRunning && ![...names.values()].flat().includes(host))
   const password = current.value.reveal()
@@ -28,11 +34,14 @@ export async function warnOfContainerCopies(
   const copies = clients
     .flatMap(({ variables }) => [...variables])
     .filter(([name, value]) => !filled.has(name) && hasPassword(name, value.reveal()))
-    .map(([name]) => name)
   if (copies.length === 0) return
-  warn(
-    session.observer,
-    `containers also have this password in ${visible(abridged([...new Set(copies)], 5))}, which will keep the old one`,
-    `if code logs in with one, first let it use the ${entry.kind}, or add \`NAME: { ${entry.kind}: ${visible(entry.id)}, field: ${rule.field} }\` under env_vars and run \`plenum up\``,
+  const names = visible(abridged([...new Set(copies.map(([name]) => name))], 5))
+  const text = `containers also have this password in ${names}, which would keep the old one`
+  const hint = `remove the variable and let the code use the ${entry.kind}, or add \`NAME: { ${entry.kind}: ${visible(entry.id)}, field: ${rule.field} }\` under env_vars and run \`plenum up\`. Then recreate the containers`
+  // Airflow asks Vault before it reads the connection's own variable.
+  const isLockedOut = copies.some(
+    ([name, value]) => name !== connectionEnvName(entry.id) && value.reveal().includes(`://${login}:`),
   )
+  if (isLockedOut) throw new CommandError('rotation-provider', text, { hint })
+  warn(session.observer, text, hint)
 }

@@ -18,7 +18,7 @@ import { Journal } from '../../core/rotation/journal.ts'
 import { checkRotatedEntries, needsAction } from './check.ts'
 import { orphansIn, rotationOf, type Rotation } from '../../core/rotation/list.ts'
 import { mayLockAccount, recordLogin } from '../../core/rotation/login.ts'
-import { warnOfContainerCopies } from './container-copies.ts'
+import { checkContainerCopies } from './container-copies.ts'
 import type { LoginCheck, Rotated, RotateOptions } from './outcome.ts'
 import { publishRotations } from './publish.ts'
 import { type RotationHalt, Stages } from './stages.ts'
@@ -79,7 +79,7 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
       }
     await requireChangeable(session, subject.entry)
     if (movesToKey(subject)) await warnOfPasswordReaders(session, subject.entry)
-    if (!isOpen) await warnOfContainerCopies(session, subject)
+    if (!isOpen) await checkContainerCopies(session, subject)
     const stages = new Stages(session, subject, journal, options)
     const isDeadEnd = begin !== 'due' && (await needsFreshStart(session, subject, rotation))
     if (isDeadEnd)
