@@ -88,6 +88,10 @@ export const APPLY = {
     happened: "this folder's containers read another environment, or the record of that choice is damaged",
     fix: 'pass `-e` with their environment, or change it with `plenum up -e ENV --switch`',
   },
+  'backend-replaced': {
+    happened: "Airflow has another secrets backend, whose secrets would vanish under Plenum's settings",
+    fix: "import them (see [import-sources.md](import-sources.md)), then remove that backend's settings",
+  },
   'values-would-change': {
     happened:
       'an Airflow was about to be connected to Vault for the first time, but a value would change or vanish, or could not be compared',

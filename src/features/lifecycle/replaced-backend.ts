@@ -1,6 +1,7 @@
-/** Warns that Plenum's settings replace a secrets backend of the Airflow on this machine. */
+/** Finds the secrets backends of the Airflow on this machine that Plenum's settings would replace. */
 import { join, resolve } from 'node:path'
 import { IMPORT_BACKEND, otherBackends } from '../../airflow/other-backend.ts'
+import type { Problem } from '../../base/findings/failure.ts'
 import { airflowCredentialsDir } from '../../core/credentials/airflow-files.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
@@ -9,8 +10,14 @@ import { readEnvLayers } from '../../hub/env-layers.ts'
 import { connectsToServer, readsOnlyHub, refersToPlenumFile } from '../../sources/clean-up/index.ts'
 import { jsonObjectOf } from '../../airflow/index.ts'
 
-/** Env files count too: a program that loads one does not override the variables that Plenum sets. */
+/** For a command that only prints or writes the settings. */
 export function warnOfReplacedBackend(open: OpenHub, observer: Observer): void {
+  for (const { message, hint, code } of replacedBackends(open))
+    observer.tell({ kind: 'warning', text: message, hint, code, isUrgent: true })
+}
+
+/** Env files count too: a program that loads one does not override the variables that Plenum sets. */
+export function replacedBackends(open: OpenHub): Problem[] {
   const { hub, env } = open
   const paths = [resolve('.env'), ...['.env', ...hub.envFiles].map((path) => resolve(hub.folder, path))]
   const layers = readEnvLayers([...new Set(paths)], env, open.files)
@@ -21,21 +28,21 @@ export function warnOfReplacedBackend(open: OpenHub, observer: Observer): void {
   const location = { AIRFLOW_HOME: variable('AIRFLOW_HOME'), AIRFLOW_CONFIG: variable('AIRFLOW_CONFIG') }
   // The program may or may not load the env files, and those may name another airflow.cfg.
   const configs = [env.all(), { ...env.all(), ...location }].map((one) => backendConfig(one, process.cwd()))
-  const warnings = configs.flatMap(({ file, options }) =>
+  const problems = configs.flatMap(({ file, options }) =>
     otherBackends(
       (name) => variable(name) ?? options.get(name),
       (kwargs) => isHubs(open, kwargs),
     ).map(({ variable: setting, name, isVault }) => {
       const path = layers.files.find(({ content }) => content?.values.has(setting))?.path ?? file
       const where = env.get(setting) === undefined ? shown(path) : setting
-      return [
-        `Plenum's settings replace ${name}, which is set in ${where}: Airflow will not find secrets that are only in that backend`,
-        `import them with \`${isVault ? 'plenum import vault --prefix FOLDER' : IMPORT_BACKEND}\`, then remove that backend's settings`,
-      ] as const
+      return {
+        code: 'backend-replaced',
+        message: `Plenum's settings would replace ${name}, which is set in ${where}: Airflow would not find secrets that are only in that backend`,
+        hint: `import them with \`${isVault ? 'plenum import vault --prefix FOLDER' : IMPORT_BACKEND}\`, then remove that backend's settings, or set ${setting} to an empty string`,
+      } as const
     }),
   )
-  for (const [text, hint] of new Map(warnings))
-    observer.tell({ kind: 'warning', text, hint, code: undefined, isUrgent: true })
+  return [...new Map(problems.map((one) => [one.message, one])).values()]
 }
 
 function isHubs(open: OpenHub, text: string): boolean {

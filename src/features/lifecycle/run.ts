@@ -3,7 +3,7 @@
  * afterwards.
  */
 import { basename } from 'node:path'
-import { CommandError, usageError } from '../../base/findings/failure.ts'
+import { CommandError, ProblemsError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import {
   catchSignals,
@@ -30,7 +30,7 @@ import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 import { connect, usesAppRole } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 import type { PreparedProgramEnv } from '../services/index.ts'
-import { warnOfReplacedBackend } from './replaced-backend.ts'
+import { replacedBackends } from './replaced-backend.ts'
 import { withEnvVars } from './run-env-vars.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
@@ -64,6 +64,8 @@ export async function runWithAirflow(
   options: RunOptions,
 ): Promise<ProgramExit> {
   const { observer, signal, onReady } = options
+  const replaced = replacedBackends(hub)
+  if (replaced.length > 0) throw new ProblemsError(replaced)
   const project = await teamOf(hub, options)
   const installed = await checkAirflow(hub, command[0] ?? '', signal)
   const held = usesLocalVault(hub) ? await (await import('./hold-server.ts')).holdServer(hub, options) : undefined
@@ -89,7 +91,6 @@ export async function runWithAirflow(
           },
         })
       }
-      warnOfReplacedBackend(hub, observer)
       prepared = await withEnvVars(hub, login, { endpoint, observer, signal })
       signal.throwIfAborted()
       // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.

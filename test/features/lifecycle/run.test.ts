@@ -79,11 +79,11 @@ describe('plenum run on the embedded server', () => {
       expect(stdout).not.toContain(secret)
   })
 
-  it('warns of each backend that it replaces, even with -q, but not of its own', async () => {
+  it('refuses to replace another backend, but not its own', async () => {
     const place = await newHub()
     const stderrWith = async (env: Record<string, string>) => {
       const ran = await plenum(place, ['run', '-q', '--', 'true'], { env })
-      expect(ran.status, ran.stderr).toBe(0)
+      expect(ran.status, ran.stderr).toBe(ran.stderr.includes('[backend-replaced]') ? 1 : 0)
       return ran.stderr
     }
     const vault = { AIRFLOW__SECRETS__BACKEND: 'airflow.providers.hashicorp.secrets.vault.VaultBackend' }
@@ -96,8 +96,10 @@ describe('plenum run on the embedded server', () => {
     const lines = `\uFEFFAIRFLOW__SECRETS__BACKEND=own.InEnvFile\r\n${readFileSync(dotenv, 'utf8')}`
     writeFileSync(dotenv, lines, 'utf16le')
     expect(await stderrWith({ AIRFLOW_HOME: place.home })).toMatch(
-      /InEnvFile.*\.env[^]*InConfig.*airflow\.cfg[^]*plenum import backend/,
+      /InEnvFile.*\.env.*backend-replaced[^]*InConfig.*airflow\.cfg[^]*plenum import backend/,
     )
+    const off = { AIRFLOW__SECRETS__BACKEND: '', AIRFLOW__WORKERS__SECRETS_BACKEND: '' }
+    expect(await stderrWith({ AIRFLOW_HOME: place.home, ...off })).toBe('')
   })
 
   it("exits with the command's status, and stops the processes that it leaves behind", async () => {
