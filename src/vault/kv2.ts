@@ -408,8 +408,8 @@ function decodeDeleted(metadata: Field): SecretRead {
  * Infers from a version's timestamps whether `delete_version_after` scheduled its deletion. A scheduled deletion is a
  * whole number of seconds after the version's creation.
  *
- * Some servers, including the embedded server, have only millisecond precision, so a manual deletion could match by
- * chance. On these servers, a deletion counts as scheduled only if the difference is a whole number of minutes.
+ * With millisecond precision, one manual deletion in a thousand would match by chance. The embedded server avoids such
+ * times when it deletes a version, but a store may contain some, so only a whole number of minutes counts there.
  */
 function isScheduledDeletion(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()

@@ -124,7 +124,7 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         const later = '2026-01-01T00:00:01.000Z'
         expect(await kv.restart().get('read', 'metadata/a')).toEqual({
           versions: {
-            1: { created_time: TIME, deletion_time: later, destroyed: false },
+            1: { created_time: TIME, deletion_time: '2026-01-01T00:00:00.999Z', destroyed: false },
             2: { created_time: later, deletion_time: '', destroyed: false },
           },
           current_version: 2,

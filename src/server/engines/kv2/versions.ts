@@ -132,8 +132,18 @@ export function addVersion(
 /** Soft-deletes versions. Versions that are already deleted, destroyed or unknown are left unchanged. */
 export function softDelete(meta: KeyMetadata, wanted: readonly number[], now: number): Transition {
   return changeVersions(meta, wanted, now, (version, known) =>
-    versionState(meta, version, now) === 'live' ? { ...known, deletionTime: now } : known,
+    versionState(meta, version, now) === 'live'
+      ? { ...known, deletionTime: requestedAt(now, known.createdTime) }
+      : known,
   )
+}
+
+/**
+ * Clients recognise an expiry because it comes a whole number of seconds after the write. Vault's nanoseconds keep a
+ * requested deletion from looking like one. Milliseconds do not, so such a deletion is dated one millisecond earlier.
+ */
+function requestedAt(now: number, createdTime: number): number {
+  return now > createdTime && (now - createdTime) % 1000 === 0 ? now - 1 : now
 }
 
 /** Restores deleted versions and restarts their automatic deletion timer. Destroyed versions cannot be restored. */
