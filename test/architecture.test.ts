@@ -48,7 +48,7 @@ const TABLE = parseTable({
   'base/json': 'zod',
   'base/sensitive': 'base/json node:crypto',
   'base/system':
-    'base/findings base/sensitive node:child_process node:crypto node:fs node:http node:https node:net node:os node:path node:stream node:timers/promises node:v8 @peculiar/x509 reflect-metadata',
+    'base/findings base/sensitive node:async_hooks node:child_process node:crypto node:fs node:http node:https node:net node:os node:path node:stream node:timers/promises node:v8 @peculiar/x509 reflect-metadata',
   'base/text': 'base/findings base/json base/sensitive node:fs',
   airflow: 'node:crypto',
   'airflow/db':

@@ -3,6 +3,7 @@ import type { KeyLogin } from './connection-types.ts'
 import { type PemDamage, pemDamage } from './pem.ts'
 import { loadKey, privateKeyIn } from './private-key.ts'
 import { decodeSnowflakeKey, type InstalledAirflow, requiredEncoding } from './snowflake.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 export interface Problem {
   /** `error` if the value cannot work. `warning` if it may work, depending on the program that reads it. */
@@ -14,8 +15,8 @@ export interface Problem {
   readonly dependsOn?: readonly string[]
 }
 
-export const WHOLE_FILE =
-  'store the whole file unchanged, using `plenum set --from-file` or { file: PATH } in plenum.yaml'
+export const wholeFile = (): string =>
+  `store the whole file unchanged, using ${plenum('set --from-file')} or { file: PATH } in plenum.yaml`
 
 const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
   'cut-off': 'contains truncated PEM data: a BEGIN or END line is missing',
@@ -24,27 +25,33 @@ const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
   content: 'contains incomplete or corrupted PEM data',
 }
 
-const INDENTED: Problem = {
+const indented = (): Problem => ({
   severity: 'warning',
   text: 'is indented, so the SSH hook may not read it',
-  hint: WHOLE_FILE,
-}
+  hint: wholeFile(),
+})
 
 /** Checks PEM data for an unknown program, which may repair line breaks. */
 export function pemProblem(text: string): Problem | undefined {
   const damage = pemDamage(text)
-  return damage && { severity: damage === 'cut-off' ? 'error' : 'warning', text: PEM_TEXTS[damage], hint: WHOLE_FILE }
+  return damage && { severity: damage === 'cut-off' ? 'error' : 'warning', text: PEM_TEXTS[damage], hint: wholeFile() }
 }
 
-export function keyProblems(login: KeyLogin, text: string, passphrase: string, airflow?: InstalledAirflow): Problem[] {
+export function keyProblems(
+  login: KeyLogin,
+  text: string,
+  passphrase: string,
+  airflow?: InstalledAirflow,
+  id = 'ID',
+): Problem[] {
   // Whether paramiko reads an indented key depends on the padding of its base64.
-  const doubt = login.reader === 'paramiko' && /^[ \t]+-----END/m.test(text) ? INDENTED : []
-  if (login.reader !== 'snowflake') return [loadProblem(login, text, passphrase) ?? doubt].flat()
+  const doubt = login.reader === 'paramiko' && /^[ \t]+-----END/m.test(text) ? indented() : []
+  if (login.reader !== 'snowflake') return [loadProblem(login, text, passphrase, id) ?? doubt].flat()
   const { pem, encoding } = decodeSnowflakeKey(text)
   const { only = encoding, isCertain } = requiredEncoding(airflow)
-  const problems = [loadProblem(login, pem, passphrase) ?? []].flat()
+  const problems = [loadProblem(login, pem, passphrase, id) ?? []].flat()
   if (only === encoding || privateKeyIn(pem) === undefined) return problems
-  const again = 'store the key again with `plenum set --from-file`, which converts it'
+  const again = `store the key again with ${plenum('set --from-file')}, which converts it`
   return problems.concat({
     severity: isCertain ? 'error' : 'warning',
     text: `is in ${encoding}, which the Snowflake provider cannot read ${only === 'PEM' ? 'before version 6.3' : 'in versions 6.3 to 6.10'}`,
@@ -52,7 +59,12 @@ export function keyProblems(login: KeyLogin, text: string, passphrase: string, a
   })
 }
 
-function loadProblem({ reader, passphrase: field }: KeyLogin, text: string, passphrase: string): Problem | undefined {
+function loadProblem(
+  { reader, passphrase: field }: KeyLogin,
+  text: string,
+  passphrase: string,
+  id: string,
+): Problem | undefined {
   const isSsh = reader === 'paramiko' || reader === 'openssh'
   const damage = pemDamage(text)
   // Python's `cryptography` ignores whitespace.
@@ -89,15 +101,15 @@ function loadProblem({ reader, passphrase: field }: KeyLogin, text: string, pass
     return reader === 'snowflake' && passphrase.trim() !== ''
       ? mismatch(
           `is not encrypted, but the hook uses ${field} as its passphrase and fails`,
-          `remove it with \`plenum set ID ${field} --unset\``,
+          `remove it with ${plenum(`set ${id} ${field} --unset`)}`,
         )
       : undefined
-  const hint = `set the key's passphrase with \`plenum set ID ${field}\``
+  const hint = `set the key's passphrase with ${plenum(`set ${id} ${field}`)}`
   if (passphrase === '') return mismatch(`is encrypted, but ${field} is not set`, hint)
   if (loaded === 'failed') return mismatch(`cannot be decrypted with ${field}`, hint)
   if (loaded !== 'unknown') return undefined
   return {
-    ...mismatch('is encrypted, and its passphrase was not checked', 'check the login with `plenum test ID`'),
+    ...mismatch('is encrypted, and its passphrase was not checked', `check the login with ${plenum(`test ${id}`)}`),
     severity: 'warning',
   }
 }
@@ -106,6 +118,6 @@ function converted(options: string): string {
   return `convert a copy of the file with \`ssh-keygen -p ${options}-f COPY\``
 }
 
-function error(text: string, hint: string = WHOLE_FILE): Problem {
+function error(text: string, hint: string = wholeFile()): Problem {
   return { severity: 'error', text, hint }
 }

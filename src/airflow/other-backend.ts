@@ -1,7 +1,8 @@
 /** Finds the secrets backends that Plenum's settings would replace. Pure. */
 import { isVaultBackend } from './settings.ts'
+import { commandLine } from '../base/findings/command-line.ts'
 
-export const IMPORT_BACKEND = 'plenum import backend'
+export const importBackend = (): string => commandLine('import backend')
 
 /** The settings that name a backend's class. Airflow 3 tasks prefer the second. */
 export const BACKEND_CLASS_VARIABLES: readonly string[] = [

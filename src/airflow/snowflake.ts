@@ -2,6 +2,7 @@
 import { storedName } from './credential-fields.ts'
 import { fromBase64, privateKeyIn } from './private-key.ts'
 import { isAtLeast, parseVersion } from './versions.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 export interface InstalledAirflow {
   readonly version: string
@@ -53,7 +54,7 @@ export function encodeSnowflakeKey(text: string, airflow: InstalledAirflow | und
 export const SNOWFLAKE_PASSWORD = 'logs in to Snowflake with a password, which Snowflake is ending for service users'
 
 export function snowflakeKeyAdvice(id: string): string {
-  return `to move it to a key pair, add \`rotate: { by: snowflake }\` to the connection and run \`plenum rotate ${id}\``
+  return `to move it to a key pair, add \`rotate: { by: snowflake }\` to the connection and run ${plenum(`rotate ${id}`)}`
 }
 
 /** Whether a connection logs in to Snowflake with a password alone. `textOf` returns a field's value, if it is known. */

@@ -7,17 +7,18 @@
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isFalsy, isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from './connection.ts'
 import { formOf, hasHook, type KeyLogin, withoutPrefix } from './connection-types.ts'
-import { keyProblems, pemProblem, type Problem, WHOLE_FILE } from './key-problems.ts'
+import { keyProblems, pemProblem, type Problem, wholeFile } from './key-problems.ts'
 import { pemDamage } from './pem.ts'
 import type { ReadConnection } from './reading.ts'
 import { type InstalledAirflow, KEY_AUTHENTICATOR } from './snowflake.ts'
+import { commandLine, plenum } from '../base/findings/command-line.ts'
 
 export interface FormatProblem extends Problem {
   /** The key path of the field, such as `['extra', 'keyfile_dict']`. */
   readonly keys: readonly string[]
 }
 
-/** Checks each value, and whether the values fit together. In a hint, `ID` stands for the connection's id. */
+/** Checks each value, and whether the values fit together. */
 export function connectionProblems(connection: ReadConnection, airflow?: InstalledAirflow): FormatProblem[] {
   const { connType, password, extra } = connection
   const type = typeof connType === 'string' ? connType : ''
@@ -28,7 +29,9 @@ export function connectionProblems(connection: ReadConnection, airflow?: Install
     if (login === undefined || key !== keyOf(connection, login.field)) return extraProblems(type, key, value)
     if (login.reader === 'google') return keyFileProblems(keys, value, login)
     const passphrase = textIn(valueOf(connection, login.passphrase))
-    return keyProblems(login, textIn(value), passphrase, airflow).flatMap((problem) => at(keys, problem))
+    return keyProblems(login, textIn(value), passphrase, airflow, idIn(connection)).flatMap((problem) =>
+      at(keys, problem),
+    )
   })
   return [
     ...at(['conn_type'], typeProblem(type)),
@@ -57,13 +60,13 @@ function combinationProblems(type: string, connection: ReadConnection): FormatPr
   }
   const other = [key?.path, ...(key?.excludes ?? [])].find(has)
   if (key !== undefined && other !== undefined && has(key.field)) {
-    const hint = `remove one, for example with \`plenum set ID ${other} --unset\``
+    const hint = `remove one, for example with ${plenum(`set ${idIn(connection)} ${other} --unset`)}`
     add(key.field, { text: `and ${other} are both set, which the hook refuses`, hint, dependsOn: [other] })
   }
   const authenticator = textIn(valueOf(connection, 'extra.authenticator'))
   if (key?.reader === 'snowflake' && [key.field, key.path].some(has) && /^(?:snowflake)?$/i.test(authenticator)) {
     const text = `is not ${KEY_AUTHENTICATOR}, so version 5 of Snowflake's driver refuses the key`
-    const hint = `run \`echo ${KEY_AUTHENTICATOR} | plenum set ID extra.authenticator --yes\``
+    const hint = `run \`echo ${KEY_AUTHENTICATOR} | ${commandLine(`set ${idIn(connection)} extra.authenticator --yes`)}\``
     add('extra.authenticator', { text, hint, dependsOn: [key.field, key.path ?? key.field] }, 'warning')
   }
   // The AWS hook cannot use half of an access key, and may log in with the machine's own credentials instead.
@@ -76,13 +79,16 @@ function combinationProblems(type: string, connection: ReadConnection): FormatPr
   return problems
 }
 
-function missingHint(field: string, { host }: ReadConnection): string {
-  const command = `plenum set ID ${field}`
-  if (field !== 'extra.account') return `set it with \`${command}\``
-  const account = /^(?:https:\/\/)?(\w[\w.-]*)\.snowflakecomputing\.com\/?$/i.exec(textIn(host))?.[1]
+/** Returns the connection's ID for a suggested command, or a placeholder if a shell would not take it as it is. */
+const idIn = ({ connId }: ReadConnection): string => (/^\w[\w./-]*$/.test(connId) ? connId : 'ID')
+
+function missingHint(field: string, connection: ReadConnection): string {
+  const command = `set ${idIn(connection)} ${field}`
+  if (field !== 'extra.account') return `set it with ${plenum(command)}`
+  const account = /^(?:https:\/\/)?(\w[\w.-]*)\.snowflakecomputing\.com\/?$/i.exec(textIn(connection.host))?.[1]
   return account === undefined
-    ? `set it with \`${command}\`; an account that a DAG passes to the hook still takes precedence`
-    : `the hook ignores host, so run \`echo ${account} | ${command} --yes\``
+    ? `set it with ${plenum(command)}; an account that a DAG passes to the hook still takes precedence`
+    : `the hook ignores host, so run \`echo ${account} | ${commandLine(`${command} --yes`)}\``
 }
 
 /** Returns the key of `extra` that holds a field. Hooks prefer the key without the legacy prefix. */
@@ -174,34 +180,34 @@ function extraProblems(type: string, key: string, value: Json): FormatProblem[] 
   const name = withoutPrefix(key)
   if (name === 'keyfile_dict' || name === 'service_account_json') return keyFileProblems(keys, value)
   if (!isJsonObject(value) && formOf(type).extra.some((one) => one.name === name && one.kind === 'object'))
-    return at(keys, NOT_OBJECT)
+    return at(keys, notObject())
   if (typeof value !== 'string') return problemsIn(keys, value)
   // `credential_config_file` can be either a path or the contents of the file.
   if (name === 'credential_config_file' && value.trimStart().startsWith('{') && parseJsonText(value) === undefined)
-    return at(keys, NOT_JSON)
+    return at(keys, notJson())
   return problemsIn(keys, value)
 }
 
-const NOT_JSON: Problem = {
+const notJson = (): Problem => ({
   severity: 'error',
   text: 'is not a JSON object: the key file is truncated or was modified',
-  hint: WHOLE_FILE,
-}
+  hint: wholeFile(),
+})
 
-const NOT_OBJECT: Problem = {
+const notObject = (): Problem => ({
   severity: 'error',
   text: 'is not a JSON object, which the hook needs',
-  hint: 'store valid JSON such as {"name": "value"} with `plenum set`, or write a mapping in plenum.yaml',
-}
+  hint: `store valid JSON such as {"name": "value"} with ${plenum('set')}, or write a mapping in plenum.yaml`,
+})
 
 /** `login` is set if Google's hook is known to read the file. */
 function keyFileProblems(keys: readonly string[], value: Json, login?: KeyLogin): FormatProblem[] {
   const file = typeof value === 'string' ? parseJsonText(value)?.value : value
-  if (!isJsonObject(file)) return at(keys, NOT_JSON)
+  if (!isJsonObject(file)) return at(keys, notJson())
   const key = file['private_key']
   // gcloud also accepts a file with user credentials, which has no private key.
   if (typeof key !== 'string' && (login === undefined || (file['type'] ?? 'service_account') !== 'service_account'))
-    return at(keys, { severity: 'warning', text: 'is a key file without a private_key', hint: WHOLE_FILE })
+    return at(keys, { severity: 'warning', text: 'is a key file without a private_key', hint: wholeFile() })
   if (login === undefined) return privateKeyProblems(keys, file)
   const [problem] = key === undefined ? [] : keyProblems(login, textIn(key).replaceAll(String.raw`\n`, '\n'), '')
   const missing = ['private_key', 'client_email', 'token_uri'].filter((name) => !(name in file))
@@ -211,7 +217,7 @@ function keyFileProblems(keys: readonly string[], value: Json, login?: KeyLogin)
   return at(keys, {
     severity: 'error',
     text: `is a key file without ${missing.join(', ')}`,
-    hint: WHOLE_FILE,
+    hint: wholeFile(),
     ...partial,
   })
 }
@@ -237,7 +243,7 @@ function problemsIn(keys: readonly string[], value: Json): FormatProblem[] {
   const isKeyFile = value.trim() === '{' || /^\s*\{\s*"type":\s*"service_account"/.test(value)
   if (!isKeyFile) return at(keys, pemProblem(value))
   const file = parseJsonText(value)?.value
-  return isJsonObject(file) ? privateKeyProblems(keys, file) : at(keys, { ...NOT_JSON, severity: 'warning' })
+  return isJsonObject(file) ? privateKeyProblems(keys, file) : at(keys, { ...notJson(), severity: 'warning' })
 }
 
 function at(keys: readonly string[], problem: Problem | undefined): FormatProblem[] {

@@ -9,7 +9,8 @@ import type { CommandSpec } from '../terminal/command.ts'
 import { describeFailure, usageError } from '../base/findings/failure.ts'
 import { GLOBAL_OPTIONS, type GlobalOptions } from '../terminal/globals.ts'
 import type { Io } from '../terminal/io.ts'
-import { createHubFlagInserter } from '../base/text/hub-flags.ts'
+import { shellQuote } from '../base/text/shell-quote.ts'
+import { withSelection } from '../base/system/selection.ts'
 import { createScreen } from '../terminal/screen.ts'
 import { addCompletion } from './completion.ts'
 import { formatMainHelp } from './help.ts'
@@ -140,7 +141,10 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
       processEnv: invocation.io.env,
       commandName: words.replace(/^plenum /, ''),
     }
-    invocation.finish(await runReported(run, { words, options, args, unused }, invocation))
+    const selection = { environment: options.environment, hub: options.hub && shellQuote(options.hub) }
+    invocation.finish(
+      await withSelection(selection, () => runReported(run, { words, options, args, unused }, invocation)),
+    )
   })
 }
 
@@ -179,7 +183,7 @@ async function runReported(
   { words, options, args, unused }: ParsedCommand,
   { argv, io }: Invocation,
 ): Promise<number> {
-  const screen = createScreen({ ...options, argv, io, calls: createHubFlagInserter(options) })
+  const screen = createScreen({ ...options, argv, io })
   const [, command = ''] = words.split(' ')
   const { createConsent } = await import('../terminal/consent.ts')
   const consent = createConsent({ ...options, command }, screen)

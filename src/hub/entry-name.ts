@@ -1,5 +1,6 @@
 /** Formats entry names for use in the commands suggested by hints. */
 import { shellQuote } from '../airflow/index.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 interface Named {
   readonly kind: string
@@ -13,5 +14,5 @@ export function entryName(declared: readonly Named[], { kind, id }: Named): stri
 
 /** Returns the hint for an entry whose newest version is deleted but not destroyed. */
 export function restoreHint(declared: readonly Named[], entry: Named, version: number): string {
-  return `run \`plenum restore ${entryName(declared, entry)} ${version}\` to restore it`
+  return `run ${plenum(`restore ${entryName(declared, entry)} ${version}`)} to restore it`
 }

@@ -2,6 +2,7 @@
 import { classifyName } from '../airflow/detect/index.ts'
 import type { Sensitive } from '../base/sensitive/index.ts'
 import type { EnvVar } from './hub.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 /** Half of the Linux size limit for a single environment variable. */
 const MAX_VARIABLE_BYTES = 64 * 1024
@@ -27,7 +28,7 @@ export function envVarProblem(variable: EnvVar, value: Sensitive<string>): EnvVa
     return {
       severity: 'error',
       text: `no program could get ${name}, because the value is over 64 KiB or contains NUL`,
-      hint: `give programs the path of a file instead: \`plenum add env ${name} --as-file --from-file FILE\`, or \`as: file\` in plenum.yaml if the name is listed`,
+      hint: `give programs the path of a file instead: ${plenum(`add env ${name} --as-file --from-file FILE`)}, or \`as: file\` in plenum.yaml if the name is listed`,
     }
   if (!isSetting || classifyName(name, value).kind !== 'secret') return undefined
   return {

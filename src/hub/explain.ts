@@ -15,6 +15,7 @@ import { LOGIN_SETTINGS } from './rotation-admins.ts'
 import { LOGIN_SETTING, VAULT_TARGET } from './schema/schema.ts'
 import { didYouMean, isMapping, readValue, type ValueContext, valueAt } from './value.ts'
 import { PLATFORM_LOGIN } from './schema/platform-login-schema.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 type Issue = z.core.$ZodIssue
 
@@ -82,7 +83,7 @@ const EXPLAIN_VALUE: Readonly<Record<FieldKind, (raw: Json, path: DocPath, findi
 function complaintOf(issue: Issue, raw: Json, path: DocPath): Complaint {
   const key = path.at(-1)
   if (path.length === 0 && raw === null)
-    return { code: 'hub-type', text: 'the file is empty', hint: 'delete the file and run `plenum init`' }
+    return { code: 'hub-type', text: 'the file is empty', hint: `delete the file and run ${plenum('init')}` }
   if (path.length === 1 && key === 'version')
     return { code: 'hub-version', text: 'unsupported file format version', hint: 'set  version: 1' }
   if (path.length === 1 && key === 'teams')

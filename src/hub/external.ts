@@ -9,13 +9,15 @@ import type { DeclaredEntry, Hub, Shape } from './hub.ts'
 import { isDevelopment } from './local-vault.ts'
 import { fieldList } from './edit/shape-comment.ts'
 import { envVarName, envVarsNamed } from './pages.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
-const FILL = 'or run `plenum up --from SOURCE` with an env file, another checkout or a development environment'
+const fillHint = (): string =>
+  `or run ${plenum('up --from SOURCE')} with an env file, another checkout or a development environment`
 
 const hintWith = (...others: string[]): string =>
   [
     'the entry is declared with `external: true`, so plenum.yaml has no value for it',
-    'enter the value with `plenum add`, or replace `external: true` with a reference such as { env: NAME }',
+    `enter the value with ${plenum('add')}, or replace \`external: true\` with a reference such as { env: NAME }`,
     ...others,
   ].join('\n')
 
@@ -23,7 +25,7 @@ const hintWith = (...others: string[]): string =>
  * The hint for an `external` entry that is missing from Vault. Use this generic form when the names of the hub's
  * environments are not available.
  */
-export const EXTERNAL_HINT: string = hintWith()
+export const externalHintText = (): string => hintWith()
 
 /** Returns a text such as `postgres: host, login, password`. */
 export function describeShape({ type, fields }: Shape): string {
@@ -31,7 +33,7 @@ export function describeShape({ type, fields }: Shape): string {
 }
 
 export function setHint(hub: Pick<Hub, 'entries'>, variable: ListedEnvVar<DeclaredEntry>): string {
-  return `run \`plenum set ${envVarName(hub, variable)}${variable.isFile ? ' --from-file FILE' : ''}\``
+  return `run ${plenum(`set ${envVarName(hub, variable)}${variable.isFile ? ' --from-file FILE' : ''}`)}`
 }
 
 /** Like `setHint`, for a caller that knows only the name, and the project or path of its entry. */
@@ -40,7 +42,7 @@ export function unsetHint(
   { name, project, path }: { readonly name: string; readonly project?: string; readonly path?: string },
 ): string {
   const variable = envVarsNamed(hub, name).find(({ entry }) => entry.project === project || entry.path === path)
-  return variable === undefined ? `run \`plenum set ${name}\`` : setHint(hub, variable)
+  return variable === undefined ? `run ${plenum(`set ${name}`)}` : setHint(hub, variable)
 }
 
 /** The hint for a missing entry whose shape is recorded. */
@@ -51,10 +53,10 @@ export function addHint(entry: DeclaredEntry): string | undefined {
       .map((one) => setHint({ entries: [entry] }, one))
       .join('\n')
   if (shape === undefined) return undefined
-  const command = `plenum add ${kind} ${shellQuote(id)}`
+  const command = `add ${kind} ${shellQuote(id)}`
   return [
-    `run \`${command}\` to enter its values (${describeShape(shape)})`,
-    `in a script: \`${command} --yes --from-file FILE\`, with ${kind === 'secret' ? 'a JSON object' : 'a URI or JSON'} in FILE`,
+    `run ${plenum(command)} to enter its values (${describeShape(shape)})`,
+    `in a script: ${plenum(`${command} --yes --from-file FILE`)}, with ${kind === 'secret' ? 'a JSON object' : 'a URI or JSON'} in FILE`,
   ].join('\n')
 }
 
@@ -69,11 +71,11 @@ export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, en
 }
 
 export function externalHint(hub: Pick<Hub, 'environments'>, environment: string): string {
-  if (hub.environments.get(environment)?.kind !== 'remote') return hintWith(FILL)
+  if (hub.environments.get(environment)?.kind !== 'remote') return hintWith(fillHint())
   const from = otherEnvironment(hub, environment)
   if (from !== undefined)
     return hintWith(`copy the entry from another environment: \`plenum promote --from ${from} --to ${environment}\``)
-  return hintWith('or run `plenum import`')
+  return hintWith(`or run ${plenum('import')}`)
 }
 
 /**
@@ -81,4 +83,5 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
  * plenum.yaml.
  */
 export const NOT_DECLARED = 'created in a UI and not yet declared in plenum.yaml'
-export const DECLARE_HINT = 'run `plenum declare` to add undeclared entries to plenum.yaml (no values are changed)'
+export const declareHint = (): string =>
+  `run ${plenum('declare')} to add undeclared entries to plenum.yaml (no values are changed)`

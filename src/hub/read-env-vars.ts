@@ -9,6 +9,7 @@ import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
 import type { Complaint } from './messages.ts'
 import { ENV_NAME } from './schema/schema.ts'
 import type { WrittenHub } from './written.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 const KINDS = ['secret', 'connection', 'variable'] as const
 const CONNECTION_FIELD = /^(?:host|port|schema|login|password|extra\..+)$/
@@ -91,7 +92,10 @@ function problemOfContainers(one: WrittenEnvVar, { airflow }: Hub): Complaint | 
     return complaint('invalid service name in `to`', 'use the names from the compose file')
   if (one.as === 'file') return complaint('a compose service cannot get a file', 'remove `as` to give it the content')
   if (airflow.compose !== true)
-    return complaint('a compose service in `to` needs `airflow.compose: true`', 'add that key, then run `plenum adopt`')
+    return complaint(
+      'a compose service in `to` needs `airflow.compose: true`',
+      `add that key, then run ${plenum('adopt')}`,
+    )
   return undefined
 }
 

@@ -22,6 +22,7 @@ import type { CustomMetadata } from './formats/marks.ts'
 import { dottedPath, formatPosition, unsetVariable } from './messages.ts'
 import { parsePort, PORT_TEXT } from './port.ts'
 import { keysInProject } from './edit/declaration-path.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 export interface ResolveOptions {
   readonly hub: Hub
@@ -75,7 +76,7 @@ export class HubReferenceError extends Error {
     this.missing = missing
     const files = hub.envFiles.map((path) => relative(hub.folder, path)).join(', ')
     this.hint = missing.every(({ kind }) => kind === 'refused')
-      ? 'run `plenum plan` to see how to fix each reference'
+      ? `run ${plenum('plan')} to see how to fix each reference`
       : files === ''
         ? 'set the environment variables, or specify an env file that defines them:  env_files: [.env]'
         : `set the environment variables, or add them to ${files}`

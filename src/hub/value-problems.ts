@@ -17,6 +17,7 @@ import { joinFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
 import type { ResolvedEntry } from './resolve.ts'
 import { fieldsOf, textOf } from './stored-fields.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 type Subject = Pick<DeclaredEntry, 'kind' | 'id' | 'isFernetKey'>
 
@@ -31,10 +32,9 @@ export function problemsOfData(
   data: Sensitive<JsonObject>,
   airflow?: InstalledAirflow,
 ): ValueProblem[] {
-  return formatProblems(entry, data, airflow).map(({ keys, text, hint, ...rest }) => {
+  return formatProblems(entry, data, airflow).map(({ keys, text, ...rest }) => {
     const field = joinFieldPath(keys)
-    const named = /^\w[\w./-]*$/.test(entry.id) ? hint.replace(/(?<=plenum \w+ )ID\b/, entry.id) : hint
-    return { field, ...rest, text: `${visible(field)} ${text}`, hint: named }
+    return { field, ...rest, text: `${visible(field)} ${text}` }
   })
 }
 
@@ -65,7 +65,7 @@ export function problemsOfFields(
     field: key.field,
     severity: 'warning',
     text: `${key.field} and ${key.passphrase} were not checked together`,
-    hint: `${key.passphrase} must be the key's passphrase, or unset if the key has none: check it with \`plenum verify\``,
+    hint: `${key.passphrase} must be the key's passphrase, or unset if the key has none: check it with ${plenum('verify')}`,
   })
 }
 

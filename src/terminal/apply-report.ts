@@ -1,5 +1,5 @@
 /** Asks for approval of a plan and reports the result. Shared by all commands that apply a plan. */
-import { ASK_ADMINISTRATOR } from '../core/admin/state.ts'
+import { askAdministrator } from '../core/admin/state.ts'
 import type { ApplyResult } from '../core/apply/result.ts'
 import { type Applied, isApplied, hasUnappliedFindings } from '../core/reconcile/plan-and-apply.ts'
 import type { Endpoint } from '../core/runtime/endpoint.ts'
@@ -57,7 +57,7 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   if (pending > 0)
     screen.fail(
       `could not apply ${plural(pending, 'change')} to policies, roles or mounts`,
-      ASK_ADMINISTRATOR,
+      askAdministrator(),
       'administrator-needed',
     )
   const removal = plan.drifted.find(({ held }) => held !== undefined)?.held
@@ -72,7 +72,7 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
     hasUnappliedFindings({
       ...plan,
       drifted: plan.drifted.filter(({ held }) => held === undefined),
-      blocked: plan.blocked.filter(({ hint }) => pending === 0 || hint !== ASK_ADMINISTRATOR),
+      blocked: plan.blocked.filter(({ hint }) => pending === 0 || hint !== askAdministrator()),
     })
   )
     screen.fail(

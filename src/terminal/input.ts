@@ -19,6 +19,7 @@ import { readBytes } from '../base/text/index.ts'
 import type { Io } from './io.ts'
 import { askSecret, askText } from './question.ts'
 import type { Messages } from './reporter.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 const STANDARD_INPUT = '-'
 const WHITESPACE: Readonly<Record<string, string>> = { '\n': 'an empty line', '\r': 'a carriage return', '\t': 'a tab' }
@@ -41,7 +42,7 @@ export async function enterValue(
   if (value.reveal() === '')
     throw badValue(
       file === STANDARD_INPUT ? `nothing was entered for the ${question}` : `${visible(file)} is empty`,
-      'type the value or pass it on standard input; to remove a field, use `plenum set` with --unset',
+      `type the value or pass it on standard input; to remove a field, use ${plenum('set')} with --unset`,
     )
   const stray = strayWhitespace(value.reveal())
   if (stray !== undefined)

@@ -8,8 +8,7 @@ export function showingPlans(screen: Screen, all: boolean): Observer {
   return {
     person: screen.person,
     tell(event) {
-      if (event.kind === 'planned')
-        screen.print(screen.calls(renderPlan(event.plan, { paint: screen.paint, all, now: Date.now() })))
+      if (event.kind === 'planned') screen.print(renderPlan(event.plan, { paint: screen.paint, all, now: Date.now() }))
       else screen.tell(event)
     },
   }

@@ -31,11 +31,6 @@ export interface ScreenOptions {
   readonly quiet?: boolean
   /** False with `--no-color`. */
   readonly color: boolean
-  /**
-   * Adds `--hub` and `--environment` to suggested commands (see `Screen.calls`). By default, text is returned
-   * unchanged.
-   */
-  readonly calls?: (text: string) => string
 }
 
 /** Handles all output of one command. Operations also use the screen to report events and to prompt the user. */
@@ -47,12 +42,6 @@ export interface Screen extends Observer, Messages {
   readonly paint: Paint
   /** Colours for stderr, for use with `say`. */
   readonly stderrPaint: Paint
-  /**
-   * Adds `--hub` and `--environment` as needed to the `plenum` commands that `text` suggests (see
-   * `createHubFlagInserter`), and applies `withoutIssuing` after a `session-only` event. All output methods except
-   * `print` do this automatically.
-   */
-  calls(text: string): string
   /** Prints data to stdout, with control characters escaped. Prints nothing with `--json`: use `document` for that. */
   print(text: string): void
   /** Like `print`, but without escaping. Use it for a value or file contents that the user requested. */
@@ -81,9 +70,9 @@ export const FORMAT_VERSION = 1
 const INDENT = ' '.repeat('plenum: '.length)
 
 export function createScreen(options: ScreenOptions): Screen {
-  const { argv, io, json = false, quiet = false, color, calls: withFlags = (text) => text } = options
+  const { argv, io, json = false, quiet = false, color } = options
   let isSessionOnly = false
-  const calls = (text: string) => withFlags(isSessionOnly ? withoutIssuing(text) : text)
+  const calls = (text: string) => (isSessionOnly ? withoutIssuing(text) : text)
   const wanted = color && supportsColor(io)
   const out = paintFor(wanted && io.stdout.isTTY === true)
   const err = paintFor(wanted && io.stderr.isTTY === true)
@@ -110,7 +99,6 @@ export function createScreen(options: ScreenOptions): Screen {
     quiet,
     paint: out,
     stderrPaint: err,
-    calls,
     print: (text) => screen.verbatim(forTerminal(text)),
     verbatim(text) {
       if (!json) io.stdout.write(`${text}\n`)

@@ -17,6 +17,7 @@ import { afterCheck, appRoleToken } from './token-providers.ts'
 import { clusterIdsAt, readClusterId } from './cluster-id.ts'
 import { isListedVariable, type ListedVariable } from './listed-variables.ts'
 import { mayBeOwnServer, proxySettings } from './proxy.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 export const SERVICE_FILE = 'service.json'
 
@@ -158,7 +159,7 @@ function unusable(folder: string, name: string, why: string, cause?: unknown): V
   return new VaultUsageError(
     'vault-setting',
     path,
-    `${path} ${why}; run \`plenum up\` to generate this file for each project`,
+    `${path} ${why}; run ${plenum('up')} to generate this file for each project`,
     cause,
   )
 }

@@ -13,6 +13,7 @@ import { inMount, readSecret } from './kv2.ts'
 import { readServiceFile, serviceClient, type ServiceFile } from './service-folder.ts'
 import { revokeSelf } from './token.ts'
 import { type ListedVariable, textAtKeys } from './listed-variables.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 export interface ServiceOptions {
   /** The project's credential folder. Default: PLENUM_CREDENTIALS. */
@@ -177,7 +178,7 @@ export async function readServiceFields(
     const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
     const wanted = envVars.filter((one) => one.path === secretPath)
     if (read.kind !== 'found' && wanted.length > 0 && wanted.every(mayLack)) return []
-    if (read.kind !== 'found') throw lacks(`is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`)
+    if (read.kind !== 'found') throw lacks(`is ${read.kind}; run ${plenum('plan')} to see what is missing from Vault`)
     const isOwn = own.includes(secretPath)
     const secret = isOwn ? secretPath.slice(path.length + 1) : secretPath
     const fieldOf = (field: string, value: Sensitive<string>): ServiceField => ({
@@ -191,7 +192,7 @@ export async function readServiceFields(
       const value = textAtKeys(read.data, keys)
       if (value !== undefined) return { ...fieldOf(keys.join('.'), value), listed: { name, isFile } }
       if (mayLack(one)) return []
-      throw lacks(`has no field ${keys.join('.')} for ${name}; set it with \`plenum set ${name}\``)
+      throw lacks(`has no field ${keys.join('.')} for ${name}; set it with ${plenum(`set ${name}`)}`)
     })
     const others = Object.entries(isOwn ? read.data.reveal() : {})
       .filter(([field]) => !listed.some((one) => one.field === field))

@@ -38,6 +38,15 @@ it.each(['first', 'last'])('can run every module, starting with the %s', (start)
   expect(undefinedExports).toEqual([])
 })
 
+it('has no module that builds a suggested command when it loads', () => {
+  const { load } = withEntry('exports.load = require')
+  const culprits = []
+  const builder = load(modules.findIndex(({ name }) => name.endsWith('findings/command-line.js')))
+  builder.readSelectionWith(() => void culprits.push(new Error('called').stack))
+  for (const index of [...modules.keys()].slice(1)) Reflect.get(load(index), 'anything')
+  expect(culprits).toEqual([])
+})
+
 it('throws on every use of a module that fails', () => {
   const entry = withEntry('throw new Error("broken")')
   expect(() => entry.one).toThrow('broken')

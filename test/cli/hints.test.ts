@@ -209,3 +209,28 @@ describe('on the embedded server', () => {
     })
   })
 })
+
+describe('a command that is printed while working on staging', () => {
+  it('names the environment that it is meant for', async () => {
+    const place = newHub('day: monday')
+    const staging = (...args: string[]) => plenum(place, [...args, '-e', 'staging'], { ...TOKEN, input: 'of-staging' })
+    expect((await staging('apply', '--yes')).status).toBe(0)
+    const { stdout, stderr } = await staging('add', 'env', 'API_KEY', '--yes')
+    const commands = commandsIn(stdout + stderr)
+    expect(commands).toContainEqual(['set', 'API_KEY', '-e', 'dev'])
+    expect(commands.filter((words) => !words.includes('-e'))).toEqual([])
+  })
+
+  it("is not changed if it is part of the user's own text", async () => {
+    const place = newHub('day: monday')
+    const { status, stderr } = await plenum(
+      place,
+      ['show', '`plenum logout`', '-e', 'staging', '--hub', place.hub],
+      TOKEN,
+    )
+    expect(status).toBe(1)
+    expect(stderr).toContain('`plenum logout`')
+    expect(stderr).not.toContain('`plenum logout -e')
+    expect(stderr).toContain(`-e staging --hub ${place.hub}\``)
+  })
+})

@@ -9,7 +9,6 @@ import {
   parseMaintenanceDigest,
   parseStatus,
   statusPath,
-  withEnvironment,
 } from '../../src/hub/formats/status-format.ts'
 import { kv } from './kv.ts'
 import { runLocally } from './local.ts'
@@ -42,7 +41,7 @@ export async function readPublishedStatus(env: string): Promise<Status> {
     if (applied === undefined) return { source: 'published', sections: parseStatus(json) }
     const at = Date.now()
     const beat = parseHeartbeat(await readStored(env, heartbeatPath))
-    const service = withEnvironment([maintenanceSection(beat, { applied }, at)], env).map((one) => ({ ...one, at }))
+    const service = { ...maintenanceSection(beat, { applied, environment: env }, at), at }
     const all = [...parseStatus(json), ...parseStatus(beat?.status)].sort((a, b) => a.at - b.at).concat(service)
     return { source: 'published', sections: [...new Map(all.map((one) => [one.name, one])).values()] }
   } catch (error) {

@@ -10,6 +10,7 @@ import type { Columns, RawRow, RowChange } from './database.ts'
 import type { DatabaseReader, SqlValue } from './engine.ts'
 import { type Dialect, deleteRow, insertRow, selectForUpdate, updateRow } from './sql.ts'
 import type { Shape } from './tables.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Applies the changes. @throws {AirflowDatabaseError} 'finish-row-changed', after which the caller must roll back. */
 export async function changeRowsIn(
@@ -55,6 +56,6 @@ export function rowChanged({ table, rowId, before, after }: RowChange): AirflowD
   const name = typeof key === 'string' ? `${table} ${JSON.stringify(key)} (row ${rowId})` : `${table} row ${rowId}`
   const text = before === undefined ? 'has been recreated' : 'was modified after it was read'
   return new AirflowDatabaseError('finish-row-changed', `${name} ${text}; nothing was changed`, {
-    hint: 'the row was edited in Airflow in the meantime; import again, then run `plenum import finish`',
+    hint: `the row was edited in Airflow in the meantime; import again, then run ${plenum('import finish')}`,
   })
 }

@@ -8,6 +8,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import type { FindingCode } from '../../base/findings/index.ts'
 import { AirflowDatabaseError, type Failure } from './errors.ts'
 import { withTimeLimit } from '../../base/concurrency/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Maps PostgreSQL SQLSTATEs, MySQL error names, and system and TLS error codes to kinds of failure. */
 const FAILURES: ReadonlyMap<string, Failure> = new Map([
@@ -151,7 +152,7 @@ const MESSAGES: Readonly<Record<Failure, (attempt: Attempt) => FailureMessage>> 
   refused: () => ({
     code: 'import-database-refused',
     text: 'cannot connect to the server',
-    hint: 'check that the database is running and reachable from this machine; `plenum import airflow-db --compose DIR` needs no published port',
+    hint: `check that the database is running and reachable from this machine; ${plenum('import airflow-db --compose DIR')} needs no published port`,
   }),
   host: () => ({
     code: 'import-database-host',

@@ -8,6 +8,6 @@
 export { type Classification, classifyName, findSecrets, type FoundSecret } from './classify.ts'
 export { jsonOf } from './json.ts'
 export { isSecretName, nameMeaning } from './names.ts'
-export { ARGO_PLACEHOLDER, findStandIn, type StandIn, TEMPLATE, VARIABLE_REFERENCE } from './secret-references.ts'
+export { argoPlaceholder, findStandIn, type StandIn, template, variableReference } from './secret-references.ts'
 export { hasUuidInUrl, isSecretHost } from './hosts.ts'
 export { isKeyAsLogin } from './logins.ts'

@@ -1,4 +1,6 @@
 /** Error codes for `plenum access` and access reviews. */
+import { plenum } from './command-line.ts'
+
 export const ACCESS = {
   'access-no-log': {
     happened: 'no audit log was found',
@@ -16,11 +18,11 @@ export const ACCESS = {
   },
   'access-name-unknown': {
     happened: 'the hub has no entry, role, person or group with the specified name',
-    hint: 'run `plenum access` to see who has access, or `plenum list` to see the entries',
+    hint: (): string => `run ${plenum('access')} to see who has access, or ${plenum('list')} to see the entries`,
   },
   'access-review-due': {
     happened: 'an access review is overdue, or none has been done yet',
-    hint: 'run `plenum access review`',
+    hint: (): string => `run ${plenum('access review')}`,
   },
   'access-record-format': {
     happened: 'the saved result of the last access review is damaged, or was written by a newer version of Plenum',

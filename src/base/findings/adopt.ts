@@ -1,4 +1,6 @@
 /** Error codes for `plenum adopt` and `plenum doctor --fix`. */
+import { plenum } from './command-line.ts'
+
 export const ADOPTING = {
   'adopt-tree-dirty': {
     happened: "the project has uncommitted changes that would get mixed with Plenum's edits, so nothing was changed",
@@ -6,7 +8,7 @@ export const ADOPTING = {
   },
   'clone-old-value': {
     happened: '`plenum up` took a value from the last git commit before the adoption, so it may be outdated',
-    hint: 'ask a teammate for the current value, and enter it with `plenum set`',
+    hint: (): string => `ask a teammate for the current value, and enter it with ${plenum('set')}`,
   },
   'clone-stale-env': {
     happened: 'an env file still defines an entry that is in Vault. Airflow uses that value if Vault does not answer',
@@ -20,7 +22,8 @@ export const ADOPTING = {
   'adopt-not-in-vault': {
     happened:
       "`plenum adopt` could not move an entry to Vault, so no file was changed. Either Vault already has a different value, or writing or verifying the entry failed. For a chart, also if the pods' values could not be compared with Vault",
-    hint: "pass --except ID to skip the entry, or --overwrite to write the project's value to Vault; run `plenum import folder .` for details",
+    hint: (): string =>
+      `pass --except ID to skip the entry, or --overwrite to write the project's value to Vault; run ${plenum('import folder .')} for details`,
   },
   'adopt-reads-vault': {
     happened: 'Airflow already reads a Vault, and `plenum adopt` was not given its address, so nothing was changed',
@@ -37,7 +40,8 @@ export const ADOPTING = {
   'adopt-old-needed': {
     happened:
       'not every pod of the release was seen to read from Vault, so `plenum adopt --remove-old` removed nothing',
-    hint: 'upgrade the release with the values that `plenum adopt` wrote, wait until the old pods have stopped, and try again',
+    hint: (): string =>
+      `upgrade the release with the values that ${plenum('adopt')} wrote, wait until the old pods have stopped, and try again`,
   },
   'adopt-not-editable': {
     happened: 'Plenum cannot edit plenum.yaml or `.env`, so nothing was changed',
@@ -49,6 +53,6 @@ export const ADOPTING = {
   },
   'adopt-unfinished': {
     happened: 'a file could not be written, and the files that were already changed could not be restored',
-    hint: 'fix the cause, run `plenum adopt --undo`, then run `plenum adopt` again',
+    hint: (): string => `fix the cause, run ${plenum('adopt --undo')}, then run ${plenum('adopt')} again`,
   },
 }

@@ -1,4 +1,6 @@
 /** Error codes for `plenum plan`, `plenum apply` and `plenum verify`. */
+import { plenum } from './command-line.ts'
+
 export const APPLY = {
   'plan-drifted': {
     happened:
@@ -139,7 +141,8 @@ export const APPLY = {
   'apply-no-prompt': {
     happened: 'Plenum needs to prompt for a value, but is not running in a terminal',
     fix: 'run `plenum apply` in a terminal, or pipe each value to `plenum set ID FIELD --yes`',
-    hint: 'run `plenum apply` in a terminal to enter the value, or pipe it to `plenum set ID FIELD --yes`',
+    hint: (): string =>
+      `run ${plenum('apply')} in a terminal to enter the value, or pipe it to ${plenum('set ID FIELD --yes')}`,
   },
   'apply-empty-answer': {
     happened: 'you entered an empty value at a prompt, and Plenum does not write empty secrets',

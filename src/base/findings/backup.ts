@@ -1,4 +1,6 @@
 /** Error codes for backups, and for the keys that encrypt backups and unseal shares. */
+import { plenum } from './command-line.ts'
+
 export const BACKUP = {
   'recipient-unusable': {
     happened: "a recipient's public key is invalid or cannot be used for encryption. Nothing was changed",
@@ -11,7 +13,8 @@ export const BACKUP = {
   'identity-unusable': {
     happened:
       'a private key file cannot be read or unlocked, or the encrypted file was not encrypted for any of the given keys',
-    hint: "pass --identity with a recipient's private key file, as written by `plenum backup --new-key`, `age-keygen` or `gpg --export-secret-keys`",
+    hint: (): string =>
+      `pass --identity with a recipient's private key file, as written by ${plenum('backup --new-key')}, \`age-keygen\` or \`gpg --export-secret-keys\``,
   },
   'encrypted-damaged': {
     happened: 'an encrypted file failed its integrity check',
@@ -33,12 +36,14 @@ export const BACKUP = {
   'backup-unknown': {
     happened:
       'the backup location has no matching backup for this hub and environment. Also reported if you take a backup before Vault has anything to back up',
-    hint: 'run `plenum backup list --from LOCATION` to see the available backups, and use -e to select the environment',
+    hint: (): string =>
+      `run ${plenum('backup list --from LOCATION')} to see the available backups, and use -e to select the environment`,
   },
   'backup-ambiguous': {
     happened:
       'the backup location contains backups of several stores or clusters, and Plenum cannot tell which one to use. Nothing was changed',
-    hint: 'specify the backup by name; `plenum backup list` shows which store or cluster each backup belongs to',
+    hint: (): string =>
+      `specify the backup by name; ${plenum('backup list')} shows which store or cluster each backup belongs to`,
   },
   'backup-gone': {
     happened: 'warning: the latest backup is recorded in Vault, but is missing from its folder or bucket',
@@ -46,17 +51,19 @@ export const BACKUP = {
   },
   'backup-damaged': {
     happened: 'a snapshot or its encrypted file is missing, truncated or modified. Nothing was restored',
-    hint: 'run `plenum backup list` and choose an intact backup, or use another copy',
+    hint: (): string => `run ${plenum('backup list')} and choose an intact backup, or use another copy`,
   },
   'backup-misdated': {
     happened:
       "warning: a backup's timestamp is in the future or does not match the order of the backups, so a system clock was wrong",
-    hint: "check this machine's clock; run `plenum backup list` to see the order, and select a backup by name if needed",
+    hint: (): string =>
+      `check this machine's clock; run ${plenum('backup list')} to see the order, and select a backup by name if needed`,
   },
   'restore-unfinished': {
     happened:
       'a restore stopped before it finished. Any access that was revoked after the backup was taken may now work again',
-    hint: 'run the same `plenum backup restore` command again. Pass --leave-open only if you accept that revoked users and credentials may regain access',
+    hint: (): string =>
+      `run the same ${plenum('backup restore')} command again. Pass --leave-open only if you accept that revoked users and credentials may regain access`,
   },
   'restore-active-engines': {
     happened:
@@ -70,7 +77,7 @@ export const BACKUP = {
   'revocation-unlogged': {
     happened:
       'warning: the change was made in Vault, but is not yet in the revocation log that is stored with the backups. If you lost Vault now and restored a backup, the change would be undone',
-    hint: 'run `plenum backup` to copy the revocation log to the backup location',
+    hint: (): string => `run ${plenum('backup')} to copy the revocation log to the backup location`,
   },
   'backup-foreign': {
     happened: 'the backup belongs to a different cluster, server type or seal. Nothing was restored',
@@ -101,7 +108,8 @@ export const BACKUP = {
   },
   'backup-incomplete': {
     happened: 'warning: the backup is missing entries that plenum.yaml declares',
-    hint: 'run `plenum backup list` to find another backup that may contain the entries, or run `plenum status` to see how to add the entries to Vault',
+    hint: (): string =>
+      `run ${plenum('backup list')} to find another backup that may contain the entries, or run ${plenum('status')} to see how to add the entries to Vault`,
   },
   'backup-unproven': {
     happened:

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { explain, GROUPS } from './catalogue.ts'
 
-const ALL = GROUPS.flatMap(({ codes }) => [...codes].map(([code, explanation]) => ({ code, ...explanation })))
+const ALL = GROUPS.flatMap(({ codes }) => [...codes.keys()].map((code) => ({ code, ...explain(code) })))
 
 describe('an explanation', () => {
   it('exists for each code, and for nothing else', () => {

@@ -49,13 +49,18 @@ export interface Explanation {
   readonly hint?: string
 }
 
-/** An `Explanation` as written in the tables of error codes. `fix` is optional and defaults to `hint`. */
-type Entry = Omit<Explanation, 'fix'> & ({ readonly fix: string } | { readonly hint: string })
+/**
+ * An `Explanation` as written in the tables of error codes. `fix` is optional and defaults to `hint`. A hint that
+ * suggests a command is a function, so that the command gets the flags of the run that prints it.
+ */
+export type Entry = Omit<Explanation, 'fix' | 'hint'> &
+  ({ readonly fix: string; readonly hint?: Hint } | { readonly fix?: undefined; readonly hint: Hint })
+type Hint = string | (() => string)
 
 interface Group {
   /** The heading in `docs/reference/errors.md`. */
   readonly title: string
-  readonly codes: ReadonlyMap<string, Explanation>
+  readonly codes: ReadonlyMap<string, Entry>
 }
 
 export const GROUPS: readonly Group[] = [
@@ -129,20 +134,22 @@ export type FindingCode =
   | keyof typeof CLEANING
   | keyof typeof DOCTOR
 
-const ALL: ReadonlyMap<string, Explanation> = new Map(GROUPS.flatMap(({ codes }) => [...codes]))
+const ALL: ReadonlyMap<string, Entry> = new Map(GROUPS.flatMap(({ codes }) => [...codes]))
 
 /**
  * Returns the explanation of an error code, or undefined if the code is not Plenum's (for example, a Node or operating
  * system code).
  */
 export function explain(code: string): Explanation | undefined {
-  return ALL.get(code)
+  const entry = ALL.get(code)
+  return entry && explanationOf(entry)
 }
 
 function group(title: string, codes: Readonly<Record<string, Entry>>): Group {
-  return { title, codes: new Map(Object.entries(codes).map(([code, entry]) => [code, explanationOf(entry)])) }
+  return { title, codes: new Map(Object.entries(codes)) }
 }
 
-function explanationOf(entry: Entry): Explanation {
-  return 'fix' in entry ? entry : { ...entry, fix: entry.hint.replaceAll('\n', '; ') }
+export function explanationOf({ fix, hint: given, ...rest }: Entry): Explanation {
+  const hint = typeof given === 'function' ? given() : given
+  return { ...rest, fix: fix ?? hint?.replaceAll('\n', '; ') ?? '', ...(hint !== undefined && { hint }) }
 }

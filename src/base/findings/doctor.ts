@@ -1,4 +1,6 @@
 /** Error codes for `plenum doctor` itself, and for its rules about settings and containers. */
+import { plenum } from './command-line.ts'
+
 export const DOCTOR = {
   'service-cannot-start': {
     happened: '`docker compose up` fails, because a build context, Dockerfile or `env_file` is missing',
@@ -6,7 +8,8 @@ export const DOCTOR = {
   },
   'airflow-does-not-read-vault': {
     happened: 'the project has a plenum.yaml, but no file in the project configures Airflow to read from Vault',
-    hint: "run `plenum adopt` to connect Airflow to Vault. Until then, do not remove any secrets from the project's files. If Airflow is configured outside this project (for example, you ran `plenum adopt --wired`), add `# plenum: ignore airflow-does-not-read-vault -- REASON` at the top of plenum.yaml",
+    hint: (): string =>
+      `run ${plenum('adopt')} to connect Airflow to Vault. Until then, do not remove any secrets from the project's files. If Airflow is configured outside this project (for example, you ran ${plenum('adopt --wired')}), add \`# plenum: ignore airflow-does-not-read-vault -- REASON\` at the top of plenum.yaml`,
   },
   'settings-lost-to-quoting': {
     happened:
@@ -19,7 +22,7 @@ export const DOCTOR = {
   },
   'vault-login-settings-refused': {
     happened: 'VaultBackend rejects its settings, so Airflow fails at startup or on the first lookup',
-    hint: 'add or fix the setting; run `plenum airflow config` to print working settings',
+    hint: (): string => `add or fix the setting; run ${plenum('airflow config')} to print working settings`,
   },
   'backend-setting-without-effect': {
     happened: 'a secrets backend setting has no effect, and Airflow ignores it without a warning',
@@ -27,7 +30,8 @@ export const DOCTOR = {
   },
   'settings-ignored-by-service': {
     happened: 'Astro, Amazon MWAA or Cloud Composer rejects a setting, or overrides it with its own value',
-    hint: 'remove the setting; run `plenum airflow config astro`, `mwaa` or `composer` to generate the secrets backend settings',
+    hint: (): string =>
+      `remove the setting; run ${plenum('airflow config astro')}, \`mwaa\` or \`composer\` to generate the secrets backend settings`,
   },
   'service-loses-common-environment': {
     happened:
@@ -37,7 +41,7 @@ export const DOCTOR = {
   'vault-secret-not-where-airflow-reads': {
     happened:
       'a secret exists in Vault, but has the wrong path or the wrong fields for Airflow. Airflow therefore reports that the id is not defined',
-    hint: 'write the secret as the message describes, or run `plenum adopt` to write it',
+    hint: (): string => `write the secret as the message describes, or run ${plenum('adopt')} to write it`,
   },
   'vault-health-check-cannot-pass': {
     happened: 'the health check uses TLS but Vault does not, so services that wait for Vault never start',
@@ -64,15 +68,18 @@ export const DOCTOR = {
   },
   'vault-credential-in-settings': {
     happened: "Airflow's Vault credential is exposed in the repository and in the output of `docker inspect`",
-    hint: 'revoke the credential. Then switch to Kubernetes or JWT auth, or generate a settings file with `plenum airflow config` (also available for Astro, MWAA and Composer)',
+    hint: (): string =>
+      `revoke the credential. Then switch to Kubernetes or JWT auth, or generate a settings file with ${plenum('airflow config')} (also available for Astro, MWAA and Composer)`,
   },
   'connection-password-in-repository': {
     happened: 'a password is in the repository, so anyone with access to the repository or its history can read it',
-    hint: 'move the password to Vault with `plenum adopt`, then rotate it in the database or service that it belongs to',
+    hint: (): string =>
+      `move the password to Vault with ${plenum('adopt')}, then rotate it in the database or service that it belongs to`,
   },
   'vault-dev-server': {
     happened: 'Vault runs in dev mode, so it loses all secrets on restart and its root token is known',
-    hint: 'use a server with persistent storage: run `plenum adopt` to replace the dev-mode Vault, then run `plenum up`',
+    hint: (): string =>
+      `use a server with persistent storage: run ${plenum('adopt')} to replace the dev-mode Vault, then run ${plenum('up')}`,
   },
   'database-open-with-default-password': {
     happened:
@@ -91,12 +98,14 @@ export const DOCTOR = {
   'snowflake-password-login': {
     happened:
       "a connection logs in to Snowflake with only a password. Snowflake's schedule ends such logins for new users in May to July 2026, and for all users in August to October 2026. This finding never changes the exit status, because the password may be an access token",
-    hint: 'add `rotate: { by: snowflake }` to the connection in plenum.yaml, and run `plenum rotate ID` to move it to a key pair',
+    hint: (): string =>
+      `add \`rotate: { by: snowflake }\` to the connection in plenum.yaml, and run ${plenum('rotate ID')} to move it to a key pair`,
   },
   'connection-defined-twice': {
     happened:
       'the same id is defined in several places. Airflow uses the first definition that it finds, so edits to the others have no effect. If the Vault lookup fails, Airflow may fall back to an outdated value',
-    hint: 'keep only the definition in Vault; `plenum adopt` compares the values and removes the other definitions',
+    hint: (): string =>
+      `keep only the definition in Vault; ${plenum('adopt')} compares the values and removes the other definitions`,
   },
   'empty-entry-hides-variable': {
     happened: 'an empty environment variable overrides the Airflow variable in the database',

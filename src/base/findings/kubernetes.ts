@@ -1,4 +1,6 @@
 /** Error codes for commands that use a Kubernetes cluster. */
+import { plenum } from './command-line.ts'
+
 export const KUBERNETES = {
   'kubectl-missing': {
     happened:
@@ -13,7 +15,8 @@ export const KUBERNETES = {
   'verify-release': {
     happened:
       "a Kubernetes workload or service account does not match the hub's Vault roles and settings. Plenum reports a warning instead of an error if the mismatch only weakens team isolation, or if a check could not run",
-    hint: 'merge the output of `plenum airflow config helm` into your Helm values, then upgrade the release',
+    hint: (): string =>
+      `merge the output of ${plenum('airflow config helm')} into your Helm values, then upgrade the release`,
   },
   'auth-setup-refused': {
     happened:
@@ -33,6 +36,7 @@ export const KUBERNETES = {
   'job-outdated': {
     happened:
       "a CronJob or the maintenance pod runs with a copy of the hub's configuration files. That copy differs from the current files, or from the configuration that was applied to Vault",
-    hint: "regenerate the job's manifests with `--schedule kubernetes` or `plenum monitor manifests` and apply them; if the job has newer rotation rules than Vault, run `plenum apply`",
+    hint: (): string =>
+      `regenerate the job's manifests with \`--schedule kubernetes\` or ${plenum('monitor manifests')} and apply them; if the job has newer rotation rules than Vault, run ${plenum('apply')}`,
   },
 } as const

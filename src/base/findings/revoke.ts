@@ -1,4 +1,6 @@
 /** Error codes for emergency revocations and for lifting them. */
+import { plenum } from './command-line.ts'
+
 export const REVOKING = {
   'revocation-unknown': {
     happened:
@@ -37,7 +39,7 @@ export const REVOKING = {
   'revocation-not-enforced': {
     happened:
       'a policy lacks the deny rules of an active revocation. The policy was overwritten by an interrupted command, an older version of Plenum or another tool',
-    hint: 'run `plenum revoke NAME` again, or pass `--lift` if the revocation should end',
+    hint: (): string => `run ${plenum('revoke NAME')} again, or pass \`--lift\` if the revocation should end`,
   },
   'revocation-pending': {
     happened:

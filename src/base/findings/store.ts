@@ -1,4 +1,6 @@
 /** Error codes for the embedded server's startup, storage and keys. */
+import { plenum } from './command-line.ts'
+
 export const STORE = {
   'listen-port-taken': {
     happened: 'the port is already in use by another process',
@@ -28,7 +30,8 @@ export const STORE = {
   },
   'service-failed': {
     happened: "the OpenBao service's container did not start, unseal or stop",
-    hint: 'fix the reported cause, then run `plenum up`; `docker compose logs openbao` may show more',
+    hint: (): string =>
+      `fix the reported cause, then run ${plenum('up')}; \`docker compose logs openbao\` may show more`,
   },
   'store-vanished': {
     happened:

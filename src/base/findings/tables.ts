@@ -1,5 +1,5 @@
 /** Generates the tables in `docs/reference/errors.md` from the catalogue. The rest of that page is not generated. */
-import { type Explanation, GROUPS } from './catalogue.ts'
+import { type Entry, explanationOf, GROUPS } from './catalogue.ts'
 
 /**
  * Regenerates the tables in the text of `docs/reference/errors.md`. Each group of error codes has a section with the
@@ -27,13 +27,15 @@ function notesOf(section: string): string {
   return section.replaceAll(/^\|.*\n/gm, '').trimEnd()
 }
 
-function tableOf(codes: ReadonlyMap<string, Explanation>): string {
+function tableOf(codes: ReadonlyMap<string, Entry>): string {
   const hasStatus = [...codes.values()].some(({ status }) => status !== undefined)
   const row = (code: string, status: string, ...texts: readonly string[]): string =>
     `| ${[code, ...(hasStatus ? [status] : []), ...texts].join(' | ')} |`
   return [
     row('code', 'status', 'what happened', 'what to do'),
     `|${'---|'.repeat(hasStatus ? 4 : 3)}`,
-    ...[...codes].map(([code, { status, happened, fix }]) => row(`\`${code}\``, `${status ?? ''}`, happened, fix)),
+    ...[...codes].map(([code, entry]) =>
+      row(`\`${code}\``, `${entry.status ?? ''}`, entry.happened, explanationOf(entry).fix),
+    ),
   ].join('\n')
 }

@@ -1,4 +1,6 @@
 /** Error codes for failed requests to any Vault, including the embedded server. */
+import { plenum } from './command-line.ts'
+
 export const VAULT = {
   'vault-unreachable': {
     happened: 'Vault cannot be reached, or the connection was lost',
@@ -20,12 +22,14 @@ export const VAULT = {
   },
   'vault-uninitialized': {
     happened: 'Vault has not been initialised, so it has no data yet',
-    hint: 'initialise Vault: run `plenum up` for the embedded server, or `vault operator init` for any other server',
+    hint: (): string =>
+      `initialise Vault: run ${plenum('up')} for the embedded server, or \`vault operator init\` for any other server`,
   },
   'vault-denied': {
     happened:
       'Vault responded with 403: the token is missing or no longer valid, or its policies do not allow the request',
-    hint: 'run `plenum whoami` to see which token is used and which roles it has\nif the token has expired, run `plenum login`, or replace VAULT_TOKEN if it is set',
+    hint: (): string =>
+      `run ${plenum('whoami')} to see which token is used and which roles it has\nif the token has expired, run ${plenum('login')}, or replace VAULT_TOKEN if it is set`,
   },
   'vault-bad-request': {
     happened:
@@ -35,7 +39,7 @@ export const VAULT = {
   'vault-not-found': {
     happened: 'Vault responded with 404: the mount or path does not exist',
     fix: 'check the mount and path. Run `plenum apply` to create the mount that is declared in `plenum.yaml`',
-    hint: 'run `plenum apply` to create the KV version 2 mount that is declared in plenum.yaml',
+    hint: (): string => `run ${plenum('apply')} to create the KV version 2 mount that is declared in plenum.yaml`,
   },
   'vault-no-field': {
     happened:
@@ -76,7 +80,8 @@ export const VAULT = {
     happened:
       'Vault could not serve the request. It returned a 5xx status on every attempt, the cluster had no active node for 30 s, or a node is lagging behind',
     fix: "check the server's log for the cause. In a cluster, a majority of the nodes must be running",
-    hint: 'for the embedded server, check .plenum/server.log or the terminal where `plenum up` is running; for a cluster, run `plenum cluster status` and check for a full disk',
+    hint: (): string =>
+      `for the embedded server, check .plenum/server.log or the terminal where ${plenum('up')} is running; for a cluster, run ${plenum('cluster status')} and check for a full disk`,
   },
   'vault-malformed-answer': {
     happened: 'the server at this address did not return a valid Vault response',

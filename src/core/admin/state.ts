@@ -39,6 +39,7 @@ import {
 } from '../plan/index.ts'
 import { type OperationOptions, silent, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * An optional feature with its own policies and roles: user access or a scheduled job. Once the feature is set up in
@@ -47,7 +48,8 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 export type OptionalPart = 'people' | typeof TIMER.rotate | typeof TIMER.monitor | typeof TIMER.backup
 const OPTIONAL_PARTS: readonly OptionalPart[] = ['people', TIMER.rotate, TIMER.monitor, TIMER.backup]
 
-export const ASK_ADMINISTRATOR = "run `plenum admin` to print the commands for Vault's administrator"
+export const askAdministrator = (words = 'admin'): string =>
+  `run ${plenum(words)} to print the commands for Vault's administrator`
 
 type Declaring = Pick<OpenHub, 'hub' | 'target'>
 
@@ -160,18 +162,18 @@ export async function leaveToAdministrator(
     warn(
       options.observer,
       "Vault's policies are missing rules that this version of Plenum adds. The rules are for the `read` role, users' access to shared entries, the web UI's index, or Plenum's own records",
-      ASK_ADMINISTRATOR,
+      askAdministrator(),
       'apply-left-to-operator',
     )
   const blocked = needed.map(({ action, kind, address }): Blocked => {
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
-    return { kind, address, text, hint: ASK_ADMINISTRATOR }
+    return { kind, address, text, hint: askAdministrator() }
   })
   // These policies and roles are no longer declared. This token cannot tell whether they still exist in Vault, because
   // reading them requires the permissions of the `operator` role.
   const unknown = plan.hidden.filter(isPolicyOrRole).map((address): Blocked => {
     const kind = address.startsWith('role:') ? 'role' : 'policy'
-    return { kind, address, text: 'is no longer declared, and this token may not read it', hint: ASK_ADMINISTRATOR }
+    return { kind, address, text: 'is no longer declared, and this token may not read it', hint: askAdministrator() }
   })
   const reported = new Set<string>([...blocked, ...unknown].map(({ address }) => address))
   return {
@@ -252,7 +254,7 @@ export function requireRoles({ hub }: Declaring, { administrator }: Plan): void 
     'administrator-needed',
     `not found in Vault, or not readable with this token: ${missing.map(({ address }) => `role ${idOf(address)}`).join(', ')}`,
     {
-      hint: `${isFirst ? ASK_ADMINISTRATOR.replace('admin`', 'admin --offline`') : ASK_ADMINISTRATOR}. Try again after the administrator has run them`,
+      hint: `${askAdministrator(isFirst ? 'admin --offline' : 'admin')}. Try again after the administrator has run them`,
     },
   )
 }

@@ -9,6 +9,7 @@ import { PERSON_ROLES } from '../../hub/access/people-roles.ts'
 import { listAllSecrets, listPolicies, readPolicy, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import { unlessDenied } from './unreadable.ts'
 import { changePolicies } from './write-policy.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface AnyIdOptions {
   readonly client: VaultClient
@@ -60,7 +61,7 @@ export async function withdrawAnyId(hub: Hub, { client, target, signal }: AnyIdO
           'entry-denied',
           `policy ${name} covers the new project, and this token may not change it`,
           {
-            hint: "ask the hub's operator to run `plenum apply`",
+            hint: `ask the hub's operator to run ${plenum('apply')}`,
           },
         )
     }

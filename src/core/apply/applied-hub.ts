@@ -12,6 +12,7 @@ import { CatalogError, parseCatalog, trustCatalog } from '../../hub/formats/cata
 import { catalogFolder, catalogPath, type DeclaredEntry, type Hub, isProjectName } from '../../hub/index.ts'
 import { listSecrets, readSecret, type VaultClient } from '../../vault/index.ts'
 import { unlessDenied } from './unreadable.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Access {
   readonly hub: Hub
@@ -42,7 +43,7 @@ export async function readAppliedHub(at: Access): Promise<Hub> {
 }
 
 function unreadable(why: string): CommandError {
-  return new CommandError('job-outdated', why, { hint: 'run `plenum apply` as the operator' })
+  return new CommandError('job-outdated', why, { hint: `run ${plenum('apply')} as the operator` })
 }
 
 /** Returns undefined for a project that was removed. */

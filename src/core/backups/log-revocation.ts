@@ -18,6 +18,7 @@ import { stateWrittenAt } from './state.ts'
 import { prefixOf } from './stored.ts'
 import { addToVaultLog, readVaultLog } from './vault-log.ts'
 import { withTimeLimit } from '../../base/concurrency/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface LogTarget {
   readonly client: VaultClient
@@ -76,9 +77,9 @@ export async function logRevocation(
   const why = failures.join('; ') || 'this machine has not taken any backups'
   const hint =
     inVault.why === undefined
-      ? 'the change is recorded in Vault: run `plenum backup` to add it to the revocation log at the backup destination'
+      ? `the change is recorded in Vault: run ${plenum('backup')} to add it to the revocation log at the backup destination`
       : local.why === undefined
-        ? `the change was not recorded in Vault either (${inVault.why}): run \`plenum backup\` on this machine`
+        ? `the change was not recorded in Vault either (${inVault.why}): run ${plenum('backup')} on this machine`
         : `the change was not recorded anywhere (${inVault.why}; ${local.why}): repeat this command after any restore`
   warn(
     observer,

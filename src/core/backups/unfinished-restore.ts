@@ -12,6 +12,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { localPath, readLocal, removeLocal, writeLocal } from './local-files.ts'
 import type { RevocationEvent } from './revocation-events.ts'
 import { EVENTS } from './revocation-log.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface UnfinishedRestore {
   /** The backup's name. */
@@ -43,12 +44,12 @@ const STORED = z.object({
   replacedAt: z.number().optional(),
 })
 
-export const UNFINISHED_RESTORE: Problem = {
+export const unfinishedRestore = (): Problem => ({
   code: 'restore-unfinished',
   message:
     'a restore has not finished: anything that was revoked, removed or retired after the backup was taken may work again',
-  hint: 'run the same `plenum backup restore` command again',
-}
+  hint: `run the same ${plenum('backup restore')} command again`,
+})
 
 export function hasUnfinishedRestore(hub: OpenHub): boolean {
   return existsSync(localPath(hub, 'unfinished-restore'))

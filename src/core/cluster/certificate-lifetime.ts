@@ -3,14 +3,15 @@
  * so that a certificate is always renewed before it would be reported. Pure.
  */
 import { X509Certificate } from 'node:crypto'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const DAY_MS = 86_400_000
 
 /** Apple's clients reject a certificate that is valid for more than 825 days. */
 export const CERTIFICATE_SECONDS = { min: 180, max: 71_280_000 } as const
 
-export const RENEWAL_HINT =
-  'run `plenum cluster renew`; on a host that `plenum server install` set up, see `journalctl -u plenum-certificate`'
+export const renewalHint = (): string =>
+  `run ${plenum('cluster renew')}; on a host that \`plenum server install\` set up, see \`journalctl -u plenum-certificate\``
 
 interface Issuer {
   readonly certificateSeconds?: number | undefined

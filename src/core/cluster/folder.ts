@@ -15,6 +15,7 @@ import { type ClusterDescription, descriptionSchema, descriptionProblem, type Ra
 import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, decodeLossy } from '../../base/text/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { findHub, type HubOptions, nearestHub, shown } from '../runtime/open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ClusterOptions extends HubOptions {
   readonly dir?: string | undefined
@@ -60,7 +61,7 @@ export function requireClusterFolder(options: ClusterOptions): ClusterFolder {
   const folder = readClusterFolder(options)
   if (folder !== undefined) return folder
   throw new CommandError('cluster-not-configured', `cluster.json not found in ${shown(clusterPath(options))}`, {
-    hint: 'select the environment with -e or the folder with --dir, or run `plenum cluster config` to create the file',
+    hint: `select the environment with -e or the folder with --dir, or run ${plenum('cluster config')} to create the file`,
   })
 }
 

@@ -17,6 +17,7 @@ import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { isSessionOnly } from '../runtime/session-only.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface NodesOptions extends OperationOptions {
   /**
@@ -205,15 +206,14 @@ export function problemsOfNodes(nodes: readonly NodeState[]): Problem[] {
 function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
   const { address, state, seal, error } = node
   if (error !== undefined && hasBadCertificate(node)) {
-    const hint =
-      'the node needs a certificate that is valid for this host. If Plenum generated the CA, run `plenum cluster renew`. If you just ran `cluster config --new-ca`, restart the node with its new files instead. If you reinstalled the server, copy its new ca.pem'
+    const hint = `the node needs a certificate that is valid for this host. If Plenum generated the CA, run ${plenum('cluster renew')}. If you just ran \`cluster config --new-ca\`, restart the node with its new files instead. If you reinstalled the server, copy its new ca.pem`
     return { code: 'cluster-node-certificate', message: error.message, hint }
   }
   if (isHalfInitialised(node))
     return {
       code: 'cluster-keys-lost',
       message: `${address} is only partly initialised`,
-      hint: 'if initialisation failed, stop the node, make sure it has free disk space, start it with a new, empty data folder, and run `plenum cluster init`',
+      hint: `if initialisation failed, stop the node, make sure it has free disk space, start it with a new, empty data folder, and run ${plenum('cluster init')}`,
     }
   if (error?.status !== undefined)
     return {
@@ -231,13 +231,13 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
     return {
       code: 'cluster-uninitialised',
       message: `${address} is not initialised`,
-      hint: 'run `plenum cluster init`; to replace a lost server, run `plenum backup restore` instead',
+      hint: `run ${plenum('cluster init')}; to replace a lost server, run ${plenum('backup restore')} instead`,
     }
   if (state === 'uninitialised')
     return {
       code: 'cluster-member',
       message: `${address} has not joined the cluster`,
-      hint: "run `plenum cluster unseal` to add the node to the cluster; if that fails, check the node's log",
+      hint: `run ${plenum('cluster unseal')} to add the node to the cluster; if that fails, check the node's log`,
     }
   if (state !== 'sealed' || seal === undefined) return undefined
   if (seal.type !== 'shamir')
@@ -249,6 +249,6 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
   return {
     code: 'cluster-sealed',
     message: `${address} is sealed and has received ${seal.progress} of ${seal.threshold} key shares`,
-    hint: 'ask the key holders to run `plenum cluster unseal`; the node remembers the shares it has already received',
+    hint: `ask the key holders to run ${plenum('cluster unseal')}; the node remembers the shares it has already received`,
   }
 }

@@ -41,7 +41,7 @@ import { hasPage } from '../../hub/access/page-policy.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { CONTAINER_HOST_NAME } from '../runtime/embedded/container-listener.ts'
 import { type CredentialFiles, credentialFiles, MOUNTED } from '../runtime/credential-files.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { type Endpoint, isLoopback } from '../runtime/endpoint.ts'
 import { MAX_RECORD_SIZE, readStoredText } from '../../base/text/index.ts'
@@ -53,6 +53,7 @@ import { COMPOSE_SERVICE_FILE, serviceFileName, VAULT_SERVICE } from '../runtime
 import { envVarsOf } from '../../hub/env-vars.ts'
 import { caseInsensitiveEntries } from '../../hub/spellings.ts'
 import { type CommandError, usageError } from '../../base/findings/failure.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The address and TLS settings that Airflow uses to connect to Vault. */
 export interface AirflowEndpoint
@@ -110,7 +111,7 @@ export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
     options.agentPort === undefined
       ? oneNodeWarnings(endpoint)
       : [
-          `Airflow reads its secrets from the agent at 127.0.0.1:${options.agentPort}: run \`plenum agent --role ${shortRoleName(role)}\` on each Airflow machine`,
+          `Airflow reads its secrets from the agent at 127.0.0.1:${options.agentPort}: run ${plenum(`agent --role ${shortRoleName(role)}`)} on each Airflow machine`,
         ]
   const lost = lostOptionWarnings(Object.keys(hub.env.all()), hub.hub.airflow.options)
   return { ...settings, warnings: [...warnings, ...reach, ...lost] }
@@ -389,7 +390,7 @@ export function layoutOptions(hub: Hub, { purpose }: HubRole): LayoutOptions & P
 function noLoginSettings(hub: OpenHub): CommandError {
   return usageError(
     `Plenum cannot generate Airflow's settings, because environment ${hub.environment} has \`airflow_auth: external\``,
-    `run \`${commandLineFor('airflow config', hub)}\` to see what Airflow's own settings need`,
+    `run ${plenum('airflow config', hub.environment)} to see what Airflow's own settings need`,
   )
 }
 

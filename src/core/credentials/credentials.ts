@@ -39,6 +39,7 @@ import { pendingOfRole } from './pending-revocations.ts'
 import { idOf, type Plan } from '../plan/index.ts'
 import { writeClientFiles } from './client-file.ts'
 import { ignoring } from '../../vault/errors.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The metadata key that distinguishes a role's secret IDs from each other in an audit log. */
 export const SERIAL = 'serial'
@@ -131,7 +132,7 @@ async function requireRole(role: VaultRole, { client, signal }: IssueOptions): P
   const { mount, name } = locationOfRole(role)
   // The auth method may not be enabled.
   const found = await readRole(client, mount, name, signal).catch(ignoring('vault-not-found'))
-  if (found === undefined) throw roleMissing(role, `run \`plenum plan\` to see what is missing in auth/${mount}`)
+  if (found === undefined) throw roleMissing(role, `run ${plenum('plan')} to see what is missing in auth/${mount}`)
 }
 
 function roleMissing({ name }: Pick<HubRole, 'name'>, hint: string): CommandError {
@@ -155,7 +156,7 @@ export async function issueOne(
 ): Promise<boolean> {
   const mount = AUTH_MOUNT
   const roleId = await readRoleId(client, mount, role.name, signal)
-  if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
+  if (roleId === undefined) throw roleMissing(role, `run ${plenum('apply')} to create the role`)
   if (preview === undefined) writeClientFiles(caCopy(files, endpoint.connection.caCert))
   const stored = readCredentials(files)
   // Checking the stored secret ID means sending it to the server, so the server must be trusted. A server is trusted if

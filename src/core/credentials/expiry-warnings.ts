@@ -3,13 +3,14 @@
  * needs no token and sends no requests, and it never fails the command.
  */
 import { type HubAccess, shortRoleName, TIMER } from '../../hub/index.ts'
-import { isExpiring, RENEWAL_HINT, type Validity } from '../cluster/certificate-lifetime.ts'
+import { isExpiring, renewalHint, type Validity } from '../cluster/certificate-lifetime.ts'
 import { SOON_MS } from './credentials.ts'
 import { warnOfManagedChanges } from './managed-files.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { readRecord } from '../runtime/issue-record.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function warnOfExpiringCredentials(
   hub: OpenHub,
@@ -23,7 +24,7 @@ export async function warnOfExpiringCredentials(
     const day = new Date(end).toISOString().slice(0, 10)
     warn(observer, `${what} ${end > now ? 'expires' : 'expired'} on ${day}`, hint, 'credentials-ending')
   }
-  const renew = 'run `plenum credentials renew`'
+  const renew = `run ${plenum('credentials renew')}`
   warnOfManagedChanges(hub, observer)
   try {
     if (storeId !== undefined)
@@ -38,7 +39,7 @@ export async function warnOfExpiringCredentials(
       check(`the secret ID of role ${role}`, expiresAt, renew)
       // The scheduled `renew` job picks up its new secret ID automatically.
       if (role === TIMER.renew) continue
-      const hint = `update the pipeline with the new secret ID, then run \`plenum credentials retire ${role}\``
+      const hint = `update the pipeline with the new secret ID, then run ${plenum(`credentials retire ${role}`)}`
       for (const { expiresAt: end = 0 } of replaced)
         if (end > now) check(`the old secret ID of role ${role}`, end, hint)
     }
@@ -50,7 +51,7 @@ export async function warnOfExpiringCredentials(
         check(
           `the certificate ${file.startsWith('https://') ? `of ${file}` : shown(file)}`,
           validity.expiresAt,
-          isOfNode ? RENEWAL_HINT : 'replace the certificate',
+          isOfNode ? renewalHint() : 'replace the certificate',
         )
   } catch (error) {
     for (const { message, hint, code } of describeFailure(error).problems)

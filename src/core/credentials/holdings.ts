@@ -12,6 +12,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { roleFiles } from '../runtime/role-files.ts'
 import { timerRoles } from './timer-roles.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface HeldCredential {
   /** The role's short name, such as `airflow`, `ci` or `backup`. */
@@ -60,7 +61,7 @@ export function selectHoldings(holdings: readonly Holding[], roles: readonly str
       {
         hint:
           names.length === 0
-            ? 'run `plenum up` to issue them'
+            ? `run ${plenum('up')} to issue them`
             : `roles with credentials on this machine: ${names.join(', ')}`,
         status: 2,
       },

@@ -15,6 +15,7 @@ import { type DenyBlock, isEnforced, readActive, withRecorded } from '../records
 import type { RecordTarget } from '../records/vault-record.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import { liftHint } from './revocation-guards.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Enforcement {
   /** The revocations that are not enforced, or the damage to the record. */
@@ -57,7 +58,7 @@ export async function restoreLostRevocations(at: RecordTarget, observer: Observe
 
 export function warnOfUncheckedRevocations(
   observer: Observer,
-  hint = "ask the hub's operator to run `plenum apply`",
+  hint = `ask the hub's operator to run ${plenum('apply')}`,
 ): void {
   warn(observer, 'not allowed to check whether active revocations are enforced', hint, 'apply-left-to-operator')
 }
@@ -79,13 +80,13 @@ async function findLost({ client, hub, signal }: RecordTarget, blocks: readonly 
 
 function problemsOf(lost: readonly DenyBlock[]): Enforcement['problems'] {
   return [...groupBy(lost, ({ of }) => of)].map(([of, blocks]) => {
-    const call = `plenum revoke ${shellQuote(visible(of))}`
+    const call = `revoke ${shellQuote(visible(of))}`
     const policies = blocks.map(({ policy }) => policy)
     return {
       of,
       code: 'revocation-not-enforced',
       message: `the revocation of ${visible(of)} is NOT enforced: its deny rules are missing from ${abridged(policies, 3)}`,
-      hint: `run \`${call}\` to restore them. If an older version of Plenum lifted the revocation, run \`${call} --lift\` before the next apply restores it`,
+      hint: `run ${plenum(call)} to restore them. If an older version of Plenum lifted the revocation, run ${plenum(`${call} --lift`)} before the next apply restores it`,
     }
   })
 }

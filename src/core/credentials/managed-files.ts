@@ -10,7 +10,8 @@ import { join } from 'node:path'
 import { MANAGED_CA, MANAGED_SERVICES, type ManagedService, SERVICE_TITLES } from '../../airflow/index.ts'
 import type { CredentialFiles } from '../runtime/credential-files.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ManagedFiles {
   readonly folder: string
@@ -45,7 +46,7 @@ export function managedChanges(hub: OpenHub): { readonly text: string; readonly 
     .filter((service) => existsSync(managedFiles(files, service).mark))
     .map((service) => ({
       text: `the settings for ${SERVICE_TITLES[service]} have changed. The service uses the old settings and secret ID until you load the new file`,
-      hint: `run \`${commandLineFor(`airflow config ${service}`, hub)}\`, then run the commands that it prints. Do this before the old secret ID expires or is retired`,
+      hint: `run ${plenum(`airflow config ${service}`, hub.environment)}, then run the commands that it prints. Do this before the old secret ID expires or is retired`,
     }))
 }
 

@@ -15,6 +15,7 @@ import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '.
 import { refuseDamagedRecord } from '../backups/errors.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface PendingRevocation {
   /** What is being revoked, as `kind:name`. */
@@ -78,17 +79,17 @@ export async function pendingOfRole(at: PendingTarget, role: string): Promise<Pe
 }
 
 export function pendingProblem({ of }: Pick<PendingRevocation, 'of'>): Problem & { readonly hint: string } {
-  const call = `plenum revoke ${shellQuote(of)}`
+  const call = `revoke ${shellQuote(of)}`
   return {
     code: 'revocation-pending',
     message: `the revocation of ${of} is NOT finished: leaked tokens and values may still work`,
-    hint: `run \`${call}\` to finish the revocation. If Vault's administrator must act first, that command prints a script for them. To cancel the revocation, run \`${call} --lift\``,
+    hint: `run ${plenum(call)} to finish the revocation. If Vault's administrator must act first, that command prints a script for them. To cancel the revocation, run ${plenum(`${call} --lift`)}`,
   }
 }
 
 export function warnOfUnseenPending(observer: Observer): void {
   const text = 'this token is not allowed to check for revocations that are waiting for the Vault administrator'
-  warn(observer, text, 'run `plenum revoke` with a token of the `operator` role', 'revocation-pending')
+  warn(observer, text, `run ${plenum('revoke')} with a token of the \`operator\` role`, 'revocation-pending')
 }
 
 export async function warnOfPending(at: PendingTarget, observer: Observer): Promise<void> {

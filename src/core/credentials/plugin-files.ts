@@ -5,9 +5,11 @@ import { pageSettings, type SettingsOptions } from '../../airflow/settings.ts'
 import { type Json, sensitive } from '../../base/sensitive/index.ts'
 import { roleName } from '../../hub/access/access.ts'
 import { marksOf, newIdsOf, vaultNameOf } from '../../hub/index.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import type { ClientFile } from './client-file.ts'
 import { entryPointFiles } from './package-files.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
+import { withSelection } from '../../base/system/selection.ts'
 
 /** Returns what `plenum_airflow.writer` needs to know about the hub, or undefined if Airflow does not write. */
 export function writerSettings({
@@ -26,7 +28,7 @@ export function writerSettings({
     format: 1,
     hub: hub.name,
     role: roleName(hub, { kind: 'writer' }),
-    command: commandLineFor('{}', { environment }),
+    command: withSelection({ environment }, () => commandLine('{}')),
     // A new ID belongs to the first project whose prefix it has.
     projects: first && !second ? [rule('', first)] : [...byPrefix, rule('', { name: 'unassigned' })],
     view: {

@@ -5,9 +5,10 @@ import { denialsIn, hasDenial } from '../../hub/index.ts'
 import type { Actual, Plan } from '../plan/index.ts'
 import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export function liftHint(of: string): string {
-  return `when the incident is over, run \`plenum revoke ${shellQuote(of)} --lift\``
+  return `when the incident is over, run ${plenum(`revoke ${shellQuote(of)} --lift`)}`
 }
 
 /** Drops planned changes to policies that contain deny rules from `plenum revoke`. Warns about each revocation. */
@@ -28,7 +29,7 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
       warn(
         observer,
         `this plan adds a path or a policy that could bypass the revocation of ${of}`,
-        `run \`plenum revoke ${shellQuote(of)}\` again after applying the plan`,
+        `run ${plenum(`revoke ${shellQuote(of)}`)} again after applying the plan`,
         'revocation-in-force',
       )
   }

@@ -18,6 +18,7 @@ import { issueChange, issueOne, issuerId } from './credentials.ts'
 import type { TimerRole } from './timer-roles.ts'
 import { pendingOfRole, pendingProblem } from './pending-revocations.ts'
 import { writeUnlessRevoked } from '../apply/write-policy.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Access extends PreviewOptions {
   readonly client: VaultClient
@@ -162,7 +163,7 @@ export async function writeTimerRole(open: OpenHub, role: TimerRole, access: Acc
       'administrator-needed',
       `role ${role.name} is missing in Vault or differs from plenum.yaml`,
       {
-        hint: `ask Vault's administrator to run the commands from \`plenum admin --with-${role.short}\`, then try again`,
+        hint: `ask Vault's administrator to run the commands from ${plenum(`admin --with-${role.short}`)}, then try again`,
       },
     )
 }

@@ -54,6 +54,7 @@ import { inHookForm } from '../../hub/hook-form.ts'
 import { PROJECT } from '../../hub/formats/marks.ts'
 import { restartNotes } from './restart-notes.ts'
 import { envVarName } from '../../hub/pages.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -124,7 +125,7 @@ export async function changeFields(
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))
   if (!isOurs && declared !== undefined)
     notes.push(
-      'this entry was changed in Vault since the last apply, and `plenum plan` will continue to report that as drift',
+      `this entry was changed in Vault since the last apply, and ${plenum('plan')} will continue to report that as drift`,
     )
   const present = entry.stored?.customMetadata ?? {}
   const inFiles = content === undefined ? [] : [...places.keys()]
@@ -170,11 +171,11 @@ export async function changeFields(
         ...notes,
         ...absent.map(
           (path) =>
-            `the shared copy at ${visible(path)} does not exist in Vault: update your checkout, or run \`plenum apply\` to create it`,
+            `the shared copy at ${visible(path)} does not exist in Vault: update your checkout, or run ${plenum('apply')} to create it`,
         ),
         ...undeclared.map(
           (path) =>
-            `the shared copy at ${visible(path)} gets this value too, although your plenum.yaml does not declare it: to stop sharing the entry, run \`plenum apply\` first`,
+            `the shared copy at ${visible(path)} gets this value too, although your plenum.yaml does not declare it: to stop sharing the entry, run ${plenum('apply')} first`,
         ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await revokedValueNotes(session, entry, after, changed)),
@@ -189,7 +190,7 @@ export async function changeFields(
               session,
               edits,
               (other) =>
-                `environment ${other} uses the same files, so \`plenum apply -e ${other}\` will make this change there too`,
+                `environment ${other} uses the same files, so ${plenum('apply', other)} will make this change there too`,
             )),
       ],
       undo: undoOf(session, request, how),
@@ -204,13 +205,13 @@ export async function changeFields(
 }
 
 function undoOf(session: Session, { entry, content, variable, listing }: FieldChanges, how: Write): string | null {
-  const restore = (name: string): string => `plenum restore ${name} ${versionOf(entry)}`
+  const restore = (name: string): string => commandLine(`restore ${name} ${versionOf(entry)}`)
   if (variable === undefined)
     return content === undefined || how.kind === 'none' ? null : restore(nameOf(session, entry))
   const isRemoval = listing?.action === 'remove'
   const name = envVarName((isRemoval ? session : (listing?.edits.result() ?? session)).hub, variable)
   if (content?.fields.has(variable.field) === true && (isRemoval || how.kind !== 'none')) return restore(name)
-  return !isRemoval && listing?.edits.changesDeclarations === true ? `plenum remove ${name}` : null
+  return !isRemoval && listing?.edits.changesDeclarations === true ? commandLine(`remove ${name}`) : null
 }
 
 export function badValue(message: string, hint: string): CommandError {
@@ -264,7 +265,7 @@ function requireUsable({ hub }: Session, entry: Entry, content: Content | undefi
   if (after.size === 0)
     throw badValue(
       `cannot remove the last field of ${titleOf(entry)}`,
-      'run `plenum remove ID` to remove the whole entry',
+      `run ${plenum('remove ID')} to remove the whole entry`,
     )
   const changed = [...differences(content?.fields ?? new Map(), after)].flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
@@ -370,7 +371,7 @@ function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fi
   return fields.flatMap((field) => {
     const one = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
     if (one?.kind !== 'env') return []
-    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}. If \`plenum apply\` runs with the variable's old value, it will skip this entry`
+    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}. If ${plenum('apply')} runs with the variable's old value, it will skip this entry`
   })
 }
 
@@ -412,6 +413,6 @@ function dependentFieldNotes(before: OpenHub, after: OpenHub, entry: Entry, chan
     .filter((one) => one.entry.path !== entry.path || ![URI_FIELD, ...changed].includes(one.field))
     .map(
       (one) =>
-        `${one.field} of ${titleOf(one.entry)} also uses this value and will be updated by the next \`plenum apply\``,
+        `${one.field} of ${titleOf(one.entry)} also uses this value and will be updated by the next ${plenum('apply')}`,
     )
 }

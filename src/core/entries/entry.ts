@@ -17,6 +17,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import type { SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { owningFolder } from '../apply/locate.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type Kind = DeclaredEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
@@ -58,7 +59,7 @@ export function notMoved(hub: Hub, entry: Entry, sameId: readonly Entry[]): stri
   return original && `stored in Vault at ${visible(original.path)}, which is not the path that this plenum.yaml expects`
 }
 
-export const NOT_MOVED_HINT = 'update your checkout, or run `plenum apply` first'
+export const notMovedHint = (): string => `update your checkout, or run ${plenum('apply')} first`
 
 export function isLive(stored: SecretVersions | undefined): boolean {
   const newest = stored?.versions.at(-1)

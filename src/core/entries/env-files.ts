@@ -15,6 +15,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
 import { git, type GitCommand } from '../../base/system/git.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Sets the variable and returns the path of the edited file. @throws {CommandError} */
 export function assignVariable(
@@ -60,7 +61,7 @@ function fileFor({ hub, env, files }: OpenHub, name: string, isSecret: boolean):
       'entry-decided-elsewhere',
       `${name} is set in the process environment, which takes precedence over all env files`,
       {
-        hint: `change the variable where it is set and run \`plenum apply\`, or run \`unset ${name}\` and try again`,
+        hint: `change the variable where it is set and run ${plenum('apply')}, or run \`unset ${name}\` and try again`,
       },
     )
   const at = readEnvLayers(hub.envFiles, env, files).files.findIndex(({ content }) => content?.values.has(name))

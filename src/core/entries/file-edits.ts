@@ -9,6 +9,7 @@ import { encodeLike, readStoredFile, decodeLossy } from '../../base/text/index.t
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { type OpenHub, problemOf, shown } from '../runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export class FileEdits {
   readonly #open: OpenHub
@@ -154,7 +155,7 @@ export class FileEdits {
 
 export function notEditable(path: string, why: string): CommandError {
   return new CommandError('entry-not-editable', `cannot edit ${shown(path)} automatically: ${why}`, {
-    hint: 'edit the file manually, then run `plenum apply`',
+    hint: `edit the file manually, then run ${plenum('apply')}`,
   })
 }
 

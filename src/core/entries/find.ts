@@ -19,6 +19,7 @@ import { denied, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
 import { entriesWithId, envVarsNamed } from '../../hub/pages.ts'
 import { addHint } from '../../hub/external.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface EntryOptions extends OperationOptions {
   /** True if nothing will be written, so a stopped embedded server does not have to be started. Default: false. */
@@ -109,14 +110,14 @@ export async function unknownEntryError(session: Session, name: string): Promise
   const [variable] = envVarsNamed(session.hub, name)
   if (variable !== undefined)
     return new CommandError('entry-unknown', `${visible(name)} is an environment variable, not an entry`, {
-      hint: `use \`plenum set\` or \`show\` with it. Its value is the field ${variable.field} of ${nameOf(session, variable.entry)}`,
+      hint: `use ${plenum('set')} or \`show\` with it. Its value is the field ${variable.field} of ${nameOf(session, variable.entry)}`,
     })
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
   const { id } = parseName(name)
   const ids = [...known.map((one) => one.id), ...listEnvVars(session.hub.entries).map((one) => one.name)]
   const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
   return new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {
-    hint: nearest === undefined ? 'run `plenum list` to see all entries' : `did you mean ${visible(nearest)}?`,
+    hint: nearest === undefined ? `run ${plenum('list')} to see all entries` : `did you mean ${visible(nearest)}?`,
   })
 }
 
@@ -147,7 +148,7 @@ export async function entryNamed(
       'entry-denied',
       `${titleOf(declared)} belongs to project ${declared.project}, which shares it read-only`,
       {
-        hint: `this command requires a role in project ${declared.project}. To see your team's copy, run \`plenum show ${nameOf(session, declared)}\``,
+        hint: `this command requires a role in project ${declared.project}. To see your team's copy, run ${plenum(`show ${nameOf(session, declared)}`)}`,
       },
     )
   }
@@ -187,7 +188,7 @@ export function entryMissingError(session: Session, entry: Entry): CommandError 
     {
       hint: isDeleted
         ? restoreHint(session.hub.entries, entry, stored.currentVersion)
-        : ((declared && addHint(declared)) ?? `run \`plenum ${writer}\` to create it`),
+        : ((declared && addHint(declared)) ?? `run ${plenum(writer)} to create it`),
     },
   )
 }
@@ -208,7 +209,7 @@ export async function requireFree(session: Session, kind: Kind, id: string): Pro
 
 export function entryExistsError(session: Session, entry: Entry): CommandError {
   const hint = isLive(entry.stored)
-    ? `run \`plenum edit ${nameOf(session, entry)}\` to change it`
+    ? `run ${plenum(`edit ${nameOf(session, entry)}`)} to change it`
     : entryMissingError(session, entry).hint
   return new CommandError('entry-exists', `${titleOf(entry)} already exists`, {
     hint: `${hint}, or choose a different ID`,

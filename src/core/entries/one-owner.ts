@@ -7,6 +7,7 @@ import { readSecretVersions } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { type Entry, isLive, titleOf } from './entry.ts'
 import type { Session } from './find.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Throws if several teams have an entry with this ID, and the token can write to more than one of them.
@@ -36,7 +37,7 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
     'entry-ambiguous',
     visible(`${titleOf(entry)} is ambiguous: it exists at both ${entry.path} and ${other}`),
     {
-      hint: "choose the entry in the web UI, use a token that can write to only one team's folder, or change the declared entry's ID with `plenum rename`",
+      hint: `choose the entry in the web UI, use a token that can write to only one team's folder, or change the declared entry's ID with ${plenum('rename')}`,
     },
   )
 }

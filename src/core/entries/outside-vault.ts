@@ -5,6 +5,7 @@ import { abridged } from '../../base/text/plural.ts'
 import { readEnvLayers } from '../../hub/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 function composeFiles({ hub, target }: OpenHub): string[] {
   return (target.airflowLocation?.compose?.files ?? []).map((path) => resolve(hub.folder, path))
@@ -30,7 +31,7 @@ export function warnOfComposeUses(open: OpenHub, names: readonly string[], obser
       warn(
         observer,
         `${shown(path)} uses ${abridged(found, 8)}, which Compose fills in from .env and not from Vault`,
-        'keep .env up to date too, or run `plenum adopt --all`, which moves that use or says why it cannot',
+        `keep .env up to date too, or run ${plenum('adopt --all')}, which moves that use or says why it cannot`,
       )
   }
 }

@@ -9,6 +9,7 @@ import { type Grant, grantPolicy, grantsOf, type Hub, vaultNameOf } from '../../
 import { lookupSelf, type VaultClient } from '../../vault/index.ts'
 import { readLayout, readPublishedLayout, unlessDenied } from '../apply/index.ts'
 import { type Entry, titleOf } from './entry.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Reading {
   readonly hub: Hub
@@ -24,8 +25,8 @@ const NEEDED: Readonly<Record<Action, { readonly roles: readonly Grant['right'][
   write: { roles: ['replace', 'edit'], text: 'the edit or replace role' },
 }
 
-export const NOT_COVERED_HINT =
-  "pull the latest plenum.yaml; if it is up to date, ask the hub's operator to run `plenum apply`"
+export const notCoveredHint = (): string =>
+  `pull the latest plenum.yaml; if it is up to date, ask the hub's operator to run ${plenum('apply')}`
 
 /**
  * Caches the policies of each client's token. They are needed to explain each denied entry, and one export can have
@@ -84,7 +85,7 @@ export async function requireCurrentCheckout(reading: Reading): Promise<void> {
   throw new CommandError(
     'checkout-outdated',
     `your plenum.yaml is out of date or not applied: it has \`teams: ${teams}\`, but Vault has \`teams: ${applied}\``,
-    { hint: NOT_COVERED_HINT },
+    { hint: notCoveredHint() },
   )
 }
 
@@ -103,11 +104,11 @@ export async function denied(
   if (held !== undefined) {
     await requireCurrentCheckout(reading)
     return new CommandError('entry-denied', message, {
-      hint: `your ${held.right} role in ${where(held.project)} does not cover this entry's path: ${NOT_COVERED_HINT}`,
+      hint: `your ${held.right} role in ${where(held.project)} does not cover this entry's path: ${notCoveredHint()}`,
     })
   }
   const owner = reading.hub.projects.find(({ name }) => name === entry.project)?.owner ?? "the hub's operator"
   return new CommandError('entry-denied', message, {
-    hint: `ask ${owner} for ${NEEDED[what].text} in ${where(entry.project)}. Run \`plenum whoami\` to see your roles and whether your login has expired`,
+    hint: `ask ${owner} for ${NEEDED[what].text} in ${where(entry.project)}. Run ${plenum('whoami')} to see your roles and whether your login has expired`,
   })
 }

@@ -5,6 +5,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { servesContainers } from '../runtime/served.ts'
 import { updateHint } from '../kubernetes/hub-pods.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Returns the names under `env_vars` that carry one of the fields. */
 export function envVarsOf(declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
@@ -28,7 +29,7 @@ export function restartNotes(
   const names = isInPods && (needsUpgrade || !hasList) ? options : [...variables, ...options]
   const purpose =
     change === 'removed' ? `to take ${variables.join(', ')} from the pods` : `to give the pods ${variables.join(', ')}`
-  const restart = isInPods ? "restart Airflow's pods" : 'restart Airflow, and any `plenum run` or `exec`'
+  const restart = isInPods ? "restart Airflow's pods" : `restart Airflow, and any ${plenum('run')} or \`exec\``
   const services = [...new Set(changed.flatMap(containersOf))]
   const first = servesContainers(open)
     ? ''
@@ -45,7 +46,7 @@ export function restartNotes(
           `${change === 'added' ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: ${restart}`,
         ]),
     ...(changed.some(({ to }) => to?.length === 0)
-      ? ['what `plenum exec` started keeps the old value until you start it again']
+      ? [`what ${plenum('exec')} started keeps the old value until you start it again`]
       : []),
     ...(services.length === 0 || (isInPods && !servesContainers(open))
       ? []

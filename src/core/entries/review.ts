@@ -25,7 +25,7 @@ import { shown } from '../runtime/open-hub.ts'
 import { warnOfWrittenExpiry } from '../reconcile/expiry.ts'
 import { publishHub } from '../reconcile/publish.ts'
 import { requireLayoutApplied } from '../reconcile/team-guards.ts'
-import { type Entry, isLive, type Kind, NOT_MOVED_HINT, notMoved, titleOf, versionOf } from './entry.ts'
+import { type Entry, isLive, type Kind, notMovedHint, notMoved, titleOf, versionOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import type { EntryOptions, Session } from './find.ts'
 import { readInventory } from './inventory.ts'
@@ -39,6 +39,7 @@ import { withLease } from '../lease/lease.ts'
 import { requireApplied } from '../runtime/check-environment.ts'
 import { requireNoRename } from './unfinished-rename.ts'
 import { loginSource } from '../runtime/connect.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -208,7 +209,7 @@ export async function requireChangeable(session: Session, entry: Entry): Promise
   )
   const misplaced = notMoved(hub, entry, sameId)
   if (misplaced !== undefined)
-    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)}: ${misplaced}`, { hint: NOT_MOVED_HINT })
+    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)}: ${misplaced}`, { hint: notMovedHint() })
 }
 
 /** A copy of a shared entry cannot be changed, because the next apply would overwrite it with the owner's value. */
@@ -218,7 +219,7 @@ function requireOriginal(entry: Entry, marks: CustomMetadata): void {
       'entry-decided-elsewhere',
       `${titleOf(entry)} at ${visible(entry.path)} is a copy of an entry at another path, so it cannot be changed directly`,
       {
-        hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
+        hint: `this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run ${plenum('apply')} first`,
       },
     )
 }
@@ -255,7 +256,7 @@ async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Pro
       throw error
     }
     const files =
-      edits.paths.length === 0 ? '' : '. The files were changed, and `plenum plan` shows what remains to be applied'
+      edits.paths.length === 0 ? '' : `. The files were changed, and ${plenum('plan')} shows what remains to be applied`
     throw new CommandError(error.code, error.message, {
       hint: `Vault may or may not have saved the change: check the entry's history${files}`,
       cause: error,
@@ -296,5 +297,5 @@ export function policyNotes({ hub, target }: Session, edits: FileEdits): string[
   if (!edits.changesDeclarations) return []
   const before = accessOf(hub, target).policies
   const changed = [...accessOf(edits.result().hub, target).policies].filter(([name, text]) => before.get(name) !== text)
-  return changed.map(([name]) => `policy ${name} must also be updated: run \`plenum apply\` afterwards`)
+  return changed.map(([name]) => `policy ${name} must also be updated: run ${plenum('apply')} afterwards`)
 }

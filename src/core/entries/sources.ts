@@ -40,6 +40,7 @@ import { sourceOf } from './summary.ts'
 import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 import { resolveOneField } from '../../hub/resolve.ts'
 import { entriesWithId } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface SourceChange {
   readonly open: OpenHub
@@ -148,7 +149,7 @@ function changeSource(
   if (value !== undefined && (reference?.kind === 'file' || reference?.kind === 'vault')) {
     const source = sourceOf(open.hub, declaredEntry(declared, undefined), field)
     throw new CommandError('entry-decided-elsewhere', `${field} of ${titleOf(declared)} comes from ${source}`, {
-      hint: 'change the value at its source, then run `plenum apply`',
+      hint: `change the value at its source, then run ${plenum('apply')}`,
     })
   }
   const { file, keys: entryKeys } = decidingPath(open.hub, declared, field)

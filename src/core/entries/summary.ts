@@ -15,6 +15,7 @@ import { isFromUi, wasApplied } from '../../hub/formats/marks.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import { type Entry, expiresAt, isInSync, isLive, type Kind } from './entry.ts'
 import { type Authorship, authorshipOf, type Trace, type Writer, writerOf } from './writers.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly kind: Kind
@@ -92,10 +93,10 @@ export function needsDeclaration(hub: Hub, { stored }: Entry): boolean {
 /** Returns a warning and its hint if a restored entry is not declared. `name` is the entry's name on the command line. */
 export function undeclaredWarning(hub: Hub, entry: Entry, name: string): [text: string, hint: string] | undefined {
   if (entry.declared !== undefined) return undefined
-  const risk = needsDeclaration(hub, entry) ? ', so the next `plenum apply` will delete it' : ''
+  const risk = needsDeclaration(hub, entry) ? `, so the next ${plenum('apply')} will delete it` : ''
   return [
     `${name} is not declared in plenum.yaml${risk}`,
-    `restore its declaration from git, or run \`plenum declare ${name}\``,
+    `restore its declaration from git, or run ${plenum(`declare ${name}`)}`,
   ]
 }
 

@@ -7,6 +7,7 @@ import { unlessDenied } from '../apply/index.ts'
 import { type Entry, titleOf } from './entry.ts'
 import { nameOf, type Session } from './find.ts'
 import { withStore } from './write.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | VaultError} */
 export async function requireNoRename(session: Session, entry: Entry, marks: CustomMetadata): Promise<void> {
@@ -19,7 +20,7 @@ export async function requireNoRename(session: Session, entry: Entry, marks: Cus
 
 export function unfinishedRename(session: Session, entry: Entry, id: string): CommandError {
   return new CommandError('entry-unfinished', `the rename of ${titleOf(entry)} to ${visible(id)} is unfinished`, {
-    hint: `finish it with \`plenum rename ${nameOf(session, entry)} ${visible(shellQuote(id))}\``,
+    hint: `finish it with ${plenum(`rename ${nameOf(session, entry)} ${visible(shellQuote(id))}`)}`,
   })
 }
 

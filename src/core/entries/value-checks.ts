@@ -8,6 +8,7 @@ import { breaksJson, FERNET_KEY_WARNINGS, isRefused, JSON_TYPOS } from '../../hu
 import { differences, UNREAD, type Value, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 import { typeOf } from './secrecy.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ValueChecks {
   /** Tells which encodings the installed providers read. */
@@ -41,7 +42,7 @@ export function unansweredWarnings({ declared }: Entry, name: string, after: Val
   const isSet = (field: string) => [...after.keys()].some((one) => `${one}.`.startsWith(`${field}.`))
   return [...(declared?.fields ?? [])]
     .filter(([field, { kind }]) => kind === 'prompt' && !isSet(field))
-    .map(([field]) => `${visible(field)} has no value yet: set it with \`plenum set ${name} ${visible(field)}\``)
+    .map(([field]) => `${visible(field)} has no value yet: set it with ${plenum(`set ${name} ${visible(field)}`)}`)
 }
 
 function problemsOfChange(entry: Entry, before: Values, after: Values, hub: Hub | undefined): ValueProblem[] {

@@ -31,6 +31,7 @@ import {
 import { type Entry, isLive, titleOf, versionOf } from './entry.ts'
 import { nameOf, type Session } from './find.ts'
 import { traceOfNewest, writerOf } from './writers.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type Write = CopyChange | { readonly kind: 'none' }
 
@@ -96,7 +97,7 @@ export function raceLost(session: Session, now: Entry): CommandError {
     ? `${visible(writerOf(traceOfNewest(now.stored)).writtenBy ?? 'another user')} wrote version ${versionOf(now)} of`
     : 'another user deleted'
   return new CommandError('entry-race', `${what} ${titleOf(now)} in the meantime, so your change was not saved`, {
-    hint: `run \`plenum show ${nameOf(session, now)}\` to see the current state, then try again to apply your change on top of it`,
+    hint: `run ${plenum(`show ${nameOf(session, now)}`)} to see the current state, then try again to apply your change on top of it`,
   })
 }
 

@@ -4,8 +4,9 @@
  */
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
-const HINT = 'the web UI will show outdated data until you run `plenum apply`'
+const outdatedHint = (): string => `the web UI will show outdated data until you run ${plenum('apply')}`
 
 /**
  * Runs `work`. If `work` fails, returns undefined and shows a warning. There is no warning if the command was
@@ -20,7 +21,8 @@ export async function orWarn<T>(
     return await work()
   } catch (error) {
     const [problem] = describeFailure(error).problems
-    if (!signal.aborted) warn(observer, `${what} was not published: ${problem?.message ?? 'unknown error'}`, HINT)
+    if (!signal.aborted)
+      warn(observer, `${what} was not published: ${problem?.message ?? 'unknown error'}`, outdatedHint())
     return undefined
   }
 }

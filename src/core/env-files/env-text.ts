@@ -7,6 +7,7 @@ import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { fitsVariable } from '../../hub/env-var-values.ts'
 import { label, type Variable } from './variables.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type EnvFormat = 'shell' | 'compose' | 'systemd'
 
@@ -42,7 +43,7 @@ export function envText(
     throw new CommandError(
       'variable-unfit',
       `${label(unfit)} cannot be written in the ${format} format: the value is larger than 64 KiB, or contains an unsupported character such as NUL`,
-      { hint: 'use `plenum exec`, or choose other secrets with --secret' },
+      { hint: `use ${plenum('exec')}, or choose other secrets with --secret` },
     )
   const lines = [...variables.map(({ name, value }) => [name, value.reveal()] as const), ...Object.entries(mark)]
   return sensitive(ENV_HEAD + lines.map(([name, value]) => `${ENV_LINES[format](name, value)}\n`).join(''))

@@ -12,6 +12,7 @@ import { TRUST_HINT } from '../runtime/consent.ts'
 import type { CheckContext } from './context.ts'
 import { readLocalRecord, writeLocalRecord } from './local-record.ts'
 import { notChecked, type Outcome, problem } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const TIMEOUT_MS = 1000
 /** A slow answer must not raise an alert. */
@@ -31,7 +32,7 @@ export async function checkAirflowAddress({ session, watched }: CheckContext, is
   const request = { folder: hub.folder, kind: 'server', target: `Vault at ${address}`, sends: [] } as const
   // A request from the web UI must not wait for a prompt in the server's terminal.
   if (session.onlyToken !== undefined)
-    return { findings: [notChecked(`airflow_address ${address}`, 'run `plenum status`', about)] }
+    return { findings: [notChecked(`airflow_address ${address}`, `run ${plenum('status')}`, about)] }
   if ((await consent?.obtain(request)) === false)
     return { findings: [notChecked(`airflow_address ${address} is not trusted`, TRUST_HINT, about)] }
   const fault = await faultAt(session, address, watched && hasAnswered ? MONITOR_TIMEOUT_MS : TIMEOUT_MS)
@@ -42,7 +43,7 @@ export async function checkAirflowAddress({ session, watched }: CheckContext, is
   }
   if (isMoot) return moot
   const text = `airflow_address ${address} ${fault}${hasAnswered ? ', but worked before' : ''}`
-  const hint = 'check the load balancer, or run `plenum verify` to ask Airflow'
+  const hint = `check the load balancer, or run ${plenum('verify')} to ask Airflow`
   return { findings: [(watched && hasAnswered ? problem : notChecked)(text, hint, about)] }
 }
 

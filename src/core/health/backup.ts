@@ -9,10 +9,12 @@ import type { CheckContext } from './context.ts'
 import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
 import { spanText } from '../../base/text/span.ts'
 import { type Finding, type Outcome, problem, routine } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const NONE = 'none recorded since Vault was created or restored'
-const BACK_UP = '`plenum backup --to DIR --recipient KEY --prove`'
-const DRILL = `a drill is due, because the maintenance service ran no test. Run ${BACK_UP} with the unseal shares`
+const backUp = (): string => plenum('backup --to DIR --recipient KEY --prove')
+const drillHint = (): string =>
+  `a drill is due, because the maintenance service ran no test. Run ${backUp()} with the unseal shares`
 
 /**
  * Backups are required only for a cluster that Plenum set up, or if plenum.yaml asks for them. A hub on a laptop may not need backups, and a company that
@@ -31,7 +33,7 @@ export async function checkBackup({ session, backup, isStopped }: CheckContext):
   const isService = session.endpoint.kind === 'service'
   const deployment = deploymentOf(session)
   const pod = planned && deployment
-  const fix = pod ? logsOf(pod) : BACK_UP
+  const fix = pod ? logsOf(pod) : backUp()
   // Plenum's pods often use a company's Vault, whose administrator takes the backups or holds the keys for a drill.
   const isOptional = isService || (deployment !== undefined && !isRequired)
   const isTestOff = pod !== undefined && planned?.test_every === 0
@@ -52,7 +54,7 @@ export async function checkBackup({ session, backup, isStopped }: CheckContext):
   else if (age.value > LIMITS.backupAge) findings.push(outdated('backup', age, fix))
   else if (isRekeyed) findings.push(problem('no backup since the rekey, so a restore brings the old shares back', fix))
   if (!isTestOff && (isUntested ? isRequired && last !== undefined : isTestOld))
-    findings.push(outdated('restore test', testAge, pod ? keysHint(pod) : planned ? DRILL : BACK_UP))
+    findings.push(outdated('restore test', testAge, pod ? keysHint(pod) : planned ? drillHint() : backUp()))
   return {
     summary: findings.length > 0 ? undefined : `${spanText(age.value)} ago${isTestOld ? ', restore not tested' : ''}`,
     findings,

@@ -34,6 +34,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { checkContainers } from './containers.ts'
 import { checkEnvFiles } from './env-files.ts'
 import { envVarsOf } from '../../hub/env-vars.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type CheckName =
   | 'server'
@@ -222,7 +223,7 @@ export function resultsOf(outcomes: Outcomes, own: readonly CheckName[] = []): C
     if (outcome === undefined)
       return own.includes(name) || appliesTo !== undefined
         ? []
-        : resultOf(name, notChecked(title, `run \`plenum ${command}\``, { omitted: true }))
+        : resultOf(name, notChecked(title, `run ${plenum(command)}`, { omitted: true }))
     const { findings, summary = `${title}: ok` } = outcome
     return (findings.length > 0 ? findings : [note(summary)]).map((one) => resultOf(name, one))
   })

@@ -9,6 +9,7 @@ import { type FindOptions, findWorkloads, locationOf } from '../workloads/find.t
 import { runChecks } from './checks.ts'
 import type { EntryScope } from './entry-states.ts'
 import { saveLastProbe } from './last-probe.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface AirflowOptions extends Pick<FindOptions, 'kubectl' | 'release' | 'namespace'> {
   /** If false, nothing is run where Airflow runs. Default true. */
@@ -69,12 +70,15 @@ function reasonNotToAsk(session: Session, { asksAirflow, rejected, earlier }: Co
   if (asksAirflow === false)
     return notChecked('only this machine was asked', 'run the command without --no-airflow or --airflow')
   // The web UI acts with a visitor's token, and a visitor must not start programs on this machine.
-  if (session.onlyToken !== undefined) return notChecked('the web UI starts no probe', 'run `plenum verify`')
+  if (session.onlyToken !== undefined) return notChecked('the web UI starts no probe', `run ${plenum('verify')}`)
   const location = locationOf(session)
   // `plenum run` starts an interpreter together with the server, so neither runs now. Containers are asked, and fail.
   // Another command's temporary server would answer, and then stop.
   if (session.endpoint.connection.local !== undefined && (location?.python !== undefined || isOthersTurn(session)))
-    return notChecked('the embedded server is stopped', 'check again while `plenum run` or `plenum up` is running')
+    return notChecked(
+      'the embedded server is stopped',
+      `check again while ${plenum('run')} or ${plenum('up')} is running`,
+    )
   const names = rejected.filter(({ login }) => login === undefined).map(shortRoleName)
   const sharesFiles = (location?.python ?? location?.compose) !== undefined
   if (

@@ -8,7 +8,6 @@ import type { Session } from '../entries/find.ts'
 import { type ListedEnv, listedEnvs } from '../env-files/container-env.ts'
 import { isRelinkedSince } from '../runtime/compose-links.ts'
 import { MOUNTED } from '../runtime/credential-files.ts'
-import { commandLineFor } from '../runtime/open-hub.ts'
 import { joinedHosts } from '../runtime/served.ts'
 import { dockerOf } from '../runtime/service/docker.ts'
 import { componentOf, roleFoldersOf } from '../workloads/containers.ts'
@@ -19,6 +18,7 @@ import { deployedLocation } from '../workloads/location.ts'
 import { outdatedValues } from '../workloads/outdated-values.ts'
 import { describeLeftBehind } from '../workloads/checkout-containers.ts'
 import { startedBeforeChange } from './started-before.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function checkContainers(context: CheckContext): Promise<Outcome> {
   const { session, project } = context
@@ -63,14 +63,14 @@ function ofOtherMachine({ session, readsValues }: CheckContext, envs: readonly L
     findings.push(
       note(
         summary,
-        `if this machine is meant to run ${environment}, run \`${commandLineFor('up --switch', session)}\``,
+        `if this machine is meant to run ${environment}, run ${plenum('up --switch', session.environment)}`,
       ),
     )
   if (envs.length > 0)
     findings.push(
       routine(
         `not checked from here: the containers of ${namesOf(envs)}`,
-        `run \`${commandLineFor('verify', session)}\` on their host`,
+        `run ${plenum('verify', session.environment)} on their host`,
         { gap: `the containers of ${namesOf(envs)}` },
       ),
     )

@@ -17,7 +17,7 @@ import {
   inviteCommand,
   shortHostRole,
 } from '../../hub/access/host-roles.ts'
-import { RENEWAL_HINT } from '../cluster/certificate-lifetime.ts'
+import { renewalHint } from '../cluster/certificate-lifetime.ts'
 import type { ListedCredential } from '../credentials/inventory.ts'
 import { lockedProblem, readLockedRoles } from '../credentials/locked-roles.ts'
 import { managedChanges } from '../credentials/managed-files.ts'
@@ -30,11 +30,11 @@ import { checkRoleFiles, UNREADABLE } from './role-files.ts'
 import { checkSecretIds } from './secret-ids.ts'
 import { staleContainers } from '../workloads/stale-mounts.ts'
 import { hostUnitName } from '../systemd/unit-name.ts'
-import { commandLineFor } from '../runtime/open-hub.ts'
 import { isOnDemand } from '../runtime/embedded/on-demand.ts'
 import { checkPipelines } from './pipelines.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
-const RENEW = 'run `plenum credentials renew`'
+const renewHint = (): string => `run ${plenum('credentials renew')}`
 
 export async function checkCredentials({
   session,
@@ -116,7 +116,7 @@ export async function checkFiles({ session, roles, containers, isAnonymous }: Ch
   const stale = staleContainers(session, found).map(({ service }) =>
     problem(
       `container ${service} mounts a credential folder that was deleted or replaced`,
-      `run \`${commandLineFor('up', session)}\` to restart it`,
+      `run ${plenum('up', session.environment)} to restart it`,
       { subject: service },
     ),
   )
@@ -186,9 +186,9 @@ function secretIdFindings(left: Sample, isStopped: boolean): Finding[] {
   const text = `the secret ID of role ${subject} ${hasEnded ? 'no longer works' : `expires soon (${notesOf(left).join()})`}`
   // The next start of the embedded server renews the operator's secret ID.
   if (isStopped && subject === 'operator')
-    return [routine(text, 'run `plenum run` or `plenum up` to renew it', { subject })]
-  const retire = `; once all clients have the new ID, run \`plenum credentials retire ${subject}\``
-  return [problem(text, hasEnded ? RENEW : RENEW + retire, { subject })]
+    return [routine(text, `run ${plenum('run')} or ${plenum('up')} to renew it`, { subject })]
+  const retire = `; once all clients have the new ID, run ${plenum(`credentials retire ${subject}`)}`
+  return [problem(text, hasEnded ? renewHint() : renewHint() + retire, { subject })]
 }
 
 function stalledHost({ hub, environment }: CheckContext['session'], login: HostName, left: Sample): Finding {
@@ -200,7 +200,7 @@ function stalledHost({ hub, environment }: CheckContext['session'], login: HostN
       : `run \`journalctl -u ${unit}\` there to see why`
   return problem(
     `host ${host} has stopped renewing its ${purpose} login, which ${left.value < 1 ? 'has expired' : `expires in ${spanText(left.value)}`}`,
-    `${hint}; if the host is gone, run \`plenum revoke host:${host}\``,
+    `${hint}; if the host is gone, run ${plenum(`revoke host:${host}`)}`,
     { subject: shortHostRole(login) },
   )
 }
@@ -222,7 +222,7 @@ function unconnectedServices(
 function certificateFindings({ value, labels, notes }: Sample): Finding[] {
   if (value === 0) return []
   const { certificate: subject = '' } = labels
-  const hint = `for certificates that Plenum issued, ${RENEWAL_HINT}; \`plenum credentials\` lists all certificates`
+  const hint = `for certificates that Plenum issued, ${renewalHint()}; ${plenum('credentials')} lists all certificates`
   return [problem(`the certificate ${subject} must be replaced (${notes.join()})`, hint, { subject })]
 }
 

@@ -21,8 +21,10 @@ import { accessDeniedGap, byProject, type Checked } from './metrics.ts'
 import { denied, type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
 import { pendingFindings } from './pending.ts'
 import { watchedRoles } from '../credentials/watched-roles.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
-const OVERWRITE = 'run `plenum apply --overwrite`, which shows the change and asks before undoing it'
+const overwriteHint = (): string =>
+  `run ${plenum('apply --overwrite')}, which shows the change and asks before undoing it`
 
 /**
  * Checks drift for a user who is not allowed to run `plenum apply`. Compares version numbers only.
@@ -31,7 +33,7 @@ const OVERWRITE = 'run `plenum apply --overwrite`, which shows the change and as
 function driftOfVersions({ changed }: EntryStates): Outcome {
   return {
     findings: [
-      ...versionFindings(changed, "ask the hub's operator to review this with `plenum plan`"),
+      ...versionFindings(changed, `ask the hub's operator to review this with ${plenum('plan')}`),
       denied('values, policies and roles'),
     ],
   }
@@ -87,13 +89,13 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
     ...warnings,
     ...[...groupBy(plan.drifted, ({ held }) => held?.hint)].flatMap(([hint, all]) =>
       hint === undefined
-        ? listed(present(all), 'changed in Vault', OVERWRITE)
+        ? listed(present(all), 'changed in Vault', overwriteHint())
         : listed(present(all), 'newer than this checkout', hint),
     ),
-    ...(hasValues ? [] : versionFindings(states.changed, 'run `plenum plan` to see whether the values differ')),
+    ...(hasValues ? [] : versionFindings(states.changed, `run ${plenum('plan')} to see whether the values differ`)),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
     ...(await pendingFindings(context, present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied')),
-    ...listed(redeclared, 'not applied', 'run the pipeline or `plenum apply`, unless this checkout is outdated'),
+    ...listed(redeclared, 'not applied', `run the pipeline or ${plenum('apply')}, unless this checkout is outdated`),
     ...[...blocked].flatMap(([hint, all]) =>
       listed(
         all.map(({ address }) => address),
@@ -118,7 +120,7 @@ function withValues(hub: OpenHub): OpenHub | string {
     return reopenHub(hub, 'required')
   } catch (error) {
     if (!(error instanceof ProblemsError)) throw error
-    return `values (${plural(error.problems.length, 'reference')} cannot be resolved on this machine; see \`plenum plan\`)`
+    return `values (${plural(error.problems.length, 'reference')} cannot be resolved on this machine; see ${plenum('plan')})`
   }
 }
 

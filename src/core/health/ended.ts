@@ -4,6 +4,7 @@ import { locationOf } from '../workloads/location.ts'
 import type { CheckContext } from './context.ts'
 import type { ProbeRun } from './probe-runs.ts'
 import { hasRunSince } from '../workloads/local-processes.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function withoutEnded(context: CheckContext, run: ProbeRun): Promise<ProbeRun> {
   const isLocal = context.session.endpoint.kind !== 'remote'
@@ -17,7 +18,7 @@ export async function withoutEnded(context: CheckContext, run: ProbeRun): Promis
     // The checks of entries and values know whether this is still so.
     .filter(({ cause }) => !(isLocal && context.comparesValues && cause === 'no-entry'))
   if (ended.size === 0) return { ...run, results }
-  const gone = notChecked('it has stopped or restarted since the last probe', 'run `plenum verify` while it runs')
+  const gone = notChecked('it has stopped or restarted since the last probe', `run ${plenum('verify')} while it runs`)
   return { ...run, passed: false, results: [gone, ...results] }
 }
 

@@ -1,11 +1,11 @@
 /** Checks that the entries exist that plenum.yaml declares and that DAGs use. */
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
-import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
+import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
 import type { DeclaredEntry } from '../../hub/index.ts'
 import { isFromUi } from '../../hub/formats/marks.ts'
 import { entryMissingError } from '../entries/find.ts'
-import { inOwnProjects, NOT_COVERED_HINT } from '../entries/refusals.ts'
+import { inOwnProjects, notCoveredHint } from '../entries/refusals.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { Hub } from '../../hub/hub.ts'
@@ -15,8 +15,9 @@ import { addressOfEntry } from './entry-states.ts'
 import { type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
 import { pendingFindings } from './pending.ts'
 import { unsetVariable } from './values.ts'
-import { FILL_HINT } from '../verify/hints.ts'
+import { fillHint } from '../verify/hints.ts'
 import { shellQuote } from '../../airflow/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const NONE_DECLARED = note('none declared')
 
@@ -29,7 +30,7 @@ export function entriesWithoutStore({ hub }: OpenHub): Outcome {
 /** Lists the entries, or the environment variables that a secret holds. */
 function unfilled(entries: readonly DeclaredEntry[]): Finding[] {
   const names = entries.flatMap(namesOf)
-  const hint = entries.some(({ external }) => external) ? FILL_HINT : 'run `plenum up`'
+  const hint = entries.some(({ external }) => external) ? fillHint() : `run ${plenum('up')}`
   return [problem(`${names.length} missing: ${abridged(names, 3)}`, hint)]
 }
 
@@ -48,7 +49,7 @@ export async function checkEntries(context: CheckContext): Promise<Outcome> {
     )
     .map(({ id }) => visible(id))
   const undeclared =
-    awaiting.length === 0 ? [] : [note(`${awaiting.length} ${NOT_DECLARED}: ${abridged(awaiting, 3)}`, DECLARE_HINT)]
+    awaiting.length === 0 ? [] : [note(`${awaiting.length} ${NOT_DECLARED}: ${abridged(awaiting, 3)}`, declareHint())]
   if (all === 0) return { findings: [NONE_DECLARED, ...undeclared] }
   const absent = missing.flatMap(({ declared, stored }) => (stored === undefined ? (declared ?? []) : []))
   const isClone = session.endpoint.kind !== 'remote' && absent.filter((one) => one.external).flatMap(namesOf).length > 1
@@ -66,10 +67,10 @@ export async function checkEntries(context: CheckContext): Promise<Outcome> {
     ...expiring.map(({ kind, id, expiresAt }) =>
       problem(
         `Vault will delete ${kind} ${id} on ${expiryDate(expiresAt)} (delete_version_after)`,
-        'run `plenum plan` to see the commands that prevent this',
+        `run ${plenum('plan')} to see the commands that prevent this`,
       ),
     ),
-    ...listed(own.map(addressOfEntry), 'not covered by your role', NOT_COVERED_HINT),
+    ...listed(own.map(addressOfEntry), 'not covered by your role', notCoveredHint()),
     ...(foreign.length === 0
       ? []
       : [notChecked(`${plural(foreign.length, 'entry', 'entries')} that your token cannot see`)]),
@@ -92,6 +93,6 @@ export function undefinedIds(used: readonly DagId[], hub: Hub, live: readonly Da
   if (first === undefined) return { findings: [] }
   const ids = lacking.map(({ id }) => visible(id))
   const text = `${ids.length} used by DAGs but not defined: ${abridged(ids, 3)}`
-  const add = `run \`plenum add ${first.kind} ${visible(shellQuote(first.id))}\`, unless Airflow's database has it`
-  return { findings: [note(text, ids.length > 3 ? `${add}; \`plenum uses\` lists all` : add)] }
+  const add = `run ${plenum(`add ${first.kind} ${visible(shellQuote(first.id))}`)}, unless Airflow's database has it`
+  return { findings: [note(text, ids.length > 3 ? `${add}; ${plenum('uses')} lists all` : add)] }
 }

@@ -5,11 +5,12 @@ import { readClientFile } from '../credentials/compare-files.ts'
 import { type ListedEnv, listedEnvs, NO_VALUE, NOT_INVITED } from '../env-files/container-env.ts'
 import { describeOutdated, exportsOf } from '../runtime/exported-env.ts'
 import { envFolderOf, isLinked } from '../runtime/compose-links.ts'
-import { commandLineFor, shown } from '../runtime/open-hub.ts'
+import { shown } from '../runtime/open-hub.ts'
 import { hostUnitName } from '../systemd/unit-name.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   const { session, project: only, comparesValues, readsValues } = context
@@ -24,7 +25,7 @@ export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   }
   if (isServed && !isLinked(session))
     findings.push(
-      problem('the links in .plenum/compose are missing or wrong', `run \`${commandLineFor('up', session)}\``),
+      problem('the links in .plenum/compose are missing or wrong', `run ${plenum('up', session.environment)}`),
     )
   for (const env of isServed ? listedEnvs(session.hub).filter(isWanted) : [])
     await compare(`the env file of service ${env.service}`, () => checkContainerEnv(context, env))
@@ -55,7 +56,7 @@ async function checkContainerEnv(context: CheckContext, env: ListedEnv): Promise
   if (found !== 'missing' && found.reveal() === text.reveal()) return []
   const hint =
     served?.host === undefined
-      ? `run \`${commandLineFor('up', session)}\``
+      ? `run ${plenum('up', session.environment)}`
       : `run \`systemctl start ${hostUnitName('airflow', hub.name, environment)}\` as root, or join again if env_vars has changed`
   return [problem(`${what} is ${found === 'missing' ? found : 'outdated'}`, hint)]
 }

@@ -14,6 +14,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { hostUnitName } from '../systemd/unit-name.ts'
 import { lookupsOf } from '../verify/lookup.ts'
 import { type Finding, note, notChecked, problem } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface KnownHost {
   readonly host: string
@@ -84,7 +85,7 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
     return [
       problem(
         `host ${host} has not reported for ${spanText((now - report.at) / 1000)}: it is down or cannot reach Vault`,
-        `${journal}; if the host is gone, run \`plenum revoke host:${host}\``,
+        `${journal}; if the host is gone, run ${plenum(`revoke host:${host}`)}`,
       ),
     ]
   const checkedAt = new Date(report.at).toISOString()
@@ -132,7 +133,7 @@ function ofRoles(hosts: readonly KnownHost[], reports: readonly HostReport[], at
           lost.map(({ host }) => host),
           3,
         )}`,
-        `${joinAgain('HOST', at)}; if Airflow now logs in another way, run \`plenum verify\``,
+        `${joinAgain('HOST', at)}; if Airflow now logs in another way, run ${plenum('verify')}`,
       )
     })
 }

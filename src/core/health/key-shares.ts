@@ -14,10 +14,11 @@ import { readRecord } from '../records/vault-record.ts'
 import { shown } from '../runtime/open-hub.ts'
 import { listHosts } from './host-reports.ts'
 import { denied, type Finding, note, type Outcome, problem, routine } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const SNAPSHOT = 'sys/storage/raft/snapshot'
-const RENEW = 'run `plenum cluster rekey --identity FILE --holder KEY`'
-const IF_RESTORED = `if you restored a backup from before a rekey, ${RENEW}`
+const renewHint = (): string => `run ${plenum('cluster rekey --identity FILE --holder KEY')}`
+const ifRestored = (): string => `if you restored a backup from before a rekey, ${renewHint()}`
 const UNFIT = "the holders' files no longer fit the server"
 
 export async function checkKeyShares(session: Session, folder: string = keyFolderOf(session)): Promise<Outcome> {
@@ -25,7 +26,7 @@ export async function checkKeyShares(session: Session, folder: string = keyFolde
   const [unfinished] = unfinishedRekeys(folder)
   if (unfinished !== undefined) {
     const message = `a rekey is unfinished, and the server may need the shares in ${shown(unfinished)}`
-    return { findings: [problem(message, RENEW)] }
+    return { findings: [problem(message, renewHint())] }
   }
   const files = keyFilesIn(folder, 'share')
   const recordPath = `${mount}/data/${KEY_SET.pathOf(hub)}`
@@ -42,7 +43,7 @@ export async function checkKeyShares(session: Session, folder: string = keyFolde
   const isComparable = ({ fingerprint }: KeySet): boolean =>
     fingerprint !== undefined && seen !== undefined && fingerprint.split('@')[1] === seen.split('@')[1]
   if (fitting === undefined && sets.some(isComparable)) {
-    const hint = `run \`plenum cluster rekey --shares FILE\` with the current shares; ${IF_RESTORED}`
+    const hint = `run ${plenum('cluster rekey --shares FILE')} with the current shares; ${ifRestored()}`
     return { findings: [problem(`${UNFIT}: its key shares were replaced outside Plenum`, hint)] }
   }
   const set = fitting ?? recorded
@@ -61,7 +62,7 @@ export async function checkKeyShares(session: Session, folder: string = keyFolde
 
 function unchecked(why: string): Outcome {
   const message = `not checked whether the holders' files fit the server: ${why}`
-  return { findings: [note(message, `${RENEW}, which tests and renews them`, { gap: "the holders' files" })] }
+  return { findings: [note(message, `${renewHint()}, which tests and renews them`, { gap: "the holders' files" })] }
 }
 
 async function outdatedCopies(session: Session, files: readonly string[], set: KeySet): Promise<Finding[]> {
@@ -69,7 +70,7 @@ async function outdatedCopies(session: Session, files: readonly string[], set: K
   const findings: Finding[] = []
   const isCurrent = (path: string): boolean => set.shares.some(({ file }) => file === keyDigest(readText(path)))
   const outdated = files.flatMap((path) => (isCurrent(path) ? [] : shown(path)))
-  const fetch = `replace the folder with the one from the last rekey; ${IF_RESTORED}`
+  const fetch = `replace the folder with the one from the last rekey; ${ifRestored()}`
   if (outdated.length > 0) findings.push(problem(`${UNFIT}: ${abridged(outdated, 3)}`, fetch))
   if ((await sealStatus(client, signal)).type !== 'shamir') return findings
   for (const host of await listHosts(session, 'maintenance')) {

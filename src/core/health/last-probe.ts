@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { type CheckResult, NOT_ASKED, VERDICT } from '../../hub/formats/check-result.ts'
-import { type DatedSection, section, withEnvironment } from '../../hub/formats/status-format.ts'
+import { type DatedSection, section } from '../../hub/formats/status-format.ts'
 import type { Session } from '../entries/find.ts'
 import { warn } from '../runtime/observer.ts'
 import type { CheckContext } from './context.ts'
@@ -19,6 +19,7 @@ import { withoutEnded } from './ended.ts'
 import { hostFindings } from './host-findings.ts'
 import { readAirflowHosts } from './host-reports.ts'
 import { readRestoredAt } from './restored.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const LOCAL = z.object({ runs: PROBE_RUNS })
 const NO_BASIS = { declarations: '', files: '' }
@@ -53,7 +54,7 @@ export async function saveLastProbe(
     const probes = settled(session, [...runs, ...stored])
     const [before] = sections.filter(({ name }) => name === 'airflow')
     const isStillUnchecked = scope !== null && before?.state !== 'ok' && before?.state !== 'note'
-    const now = sectionOf(session, probes, isStillUnchecked ? PARTIAL : undefined)
+    const now = sectionOf(probes, isStillUnchecked ? PARTIAL : undefined)
     return { probes, sections: [...sections.filter((one) => one !== before), ...now] }
   })
     .catch(ifDenied)
@@ -90,13 +91,13 @@ export async function publishedSection(context: CheckContext, probes: readonly P
   const restoredAt = all.length === 0 ? 0 : await readRestoredAt(context)
   const runs = all.filter(({ at }) => at > restoredAt)
   if (probes.length === 0 && !runs.some(hasEvidence)) return []
-  return sectionOf(context.session, runs, await doubtOf(context, runs))
+  return sectionOf(runs, await doubtOf(context, runs))
 }
 
 export const isPassedProbe = ({ code, state, hint }: Finding): boolean =>
   code === VERDICT && state === 'note' && hint === null
 
-export const ASK_AGAIN = 'after the fix, run `plenum verify`'
+export const askAgain = (): string => `after the fix, run ${plenum('verify')}`
 const PARTIAL = 'the last probe covered only part of the hub'
 
 const readLocalRuns = (session: Session): ProbeRun[] => readLocalRecord(session, 'probes', LOCAL)?.runs ?? []
@@ -106,7 +107,8 @@ const hasEvidence = ({ answered, results }: ProbeRun): boolean =>
 
 const lastWhole = (runs: readonly ProbeRun[]): ProbeRun | undefined => runs.findLast(({ scope }) => scope === null)
 
-const notAsked = (why: string): Finding => notChecked(`${NOT_ASKED}: ${why}`, 'run `plenum verify`', { code: VERDICT })
+const notAsked = (why: string): Finding =>
+  notChecked(`${NOT_ASKED}: ${why}`, `run ${plenum('verify')}`, { code: VERDICT })
 
 function settled({ hub }: Session, runs: readonly ProbeRun[]): ProbeRun[] {
   const projects = new Map(hub.entries.map(({ kind, id, project }) => [`${kind}:${id}`, `project:${project}`]))
@@ -133,10 +135,10 @@ function findingsOfRuns(runs: readonly ProbeRun[], doubt: string | undefined): F
     return failures.map((one) => ({
       ...one,
       message: one.evidence && !one.message.includes(one.evidence) ? `${one.evidence}: ${one.message}` : one.message,
-      hint: [one.hint ?? [], ASK_AGAIN].flat().join('\n'),
+      hint: [one.hint ?? [], askAgain()].flat().join('\n'),
     }))
   const [whole, last] = [lastWhole(runs), runs.at(-1)]
-  if (last === undefined) return [notAsked('no result from `plenum verify` yet')]
+  if (last === undefined) return [notAsked(`no result from ${plenum('verify')} yet`)]
   if (!whole?.passed) {
     const obstacles = findingsOf(last.results.filter(isObstacle))
     const why = last === whole ? 'the last probe is inconclusive' : PARTIAL
@@ -150,14 +152,11 @@ function findingsOfRuns(runs: readonly ProbeRun[], doubt: string | undefined): F
 }
 
 /** The section has the date of the probe, so that publishing it again does not make it look newer. */
-function sectionOf({ environment }: Session, runs: readonly ProbeRun[], doubt: string | undefined): DatedSection[] {
+function sectionOf(runs: readonly ProbeRun[], doubt: string | undefined): DatedSection[] {
   const findings = findingsOfRuns(runs, doubt)
   const checkedAt = findings.at(-1)?.checkedAt
   if (checkedAt === undefined) return []
   const passed = findings.find(isPassedProbe)
   const rest = findings.filter((one) => one !== passed)
-  return withEnvironment([section('airflow', passed?.message ?? null, rest)], environment).map((one) => ({
-    ...one,
-    at: Date.parse(checkedAt),
-  }))
+  return [{ ...section('airflow', passed?.message ?? null, rest), at: Date.parse(checkedAt) }]
 }

@@ -4,7 +4,7 @@ import {
   heartbeatPath,
   maintenanceSection,
   parseHeartbeat,
-  REDEPLOY,
+  redeployHint,
   UNSEEN,
 } from '../../hub/formats/heartbeat-format.ts'
 import { readRecord, type VaultRecord } from '../records/vault-record.ts'
@@ -32,11 +32,11 @@ export async function checkMaintenance({ session, isCheckoutBehind }: CheckConte
   }
   const { summary, findings: ofService } = maintenanceSection(content, expected, Date.now())
   const folder = isCheckoutBehind ? undefined : outdatedFolder(session)
-  const findings = [...(folder === undefined ? [] : [problem(folder, REDEPLOY)]), ...ofService]
+  const findings = [...(folder === undefined ? [] : [problem(folder, redeployHint())]), ...ofService]
   const problems = findings.flatMap(({ state, message }) => (state === 'problem' ? message : []))
   return {
     summary: summary ?? undefined,
-    findings: findings.map((one) => (one === UNSEEN ? { ...one, isRoutine: true, gap: UNMONITORED } : one)),
+    findings: findings.map((one) => (one.message === UNSEEN ? { ...one, isRoutine: true, gap: UNMONITORED } : one)),
     samples: [sample('plenum_maintenance_problems', problems.length, {}, problems)],
   }
 }

@@ -6,6 +6,7 @@
  */
 import { type Labels, metricText } from '../../base/text/exposition.ts'
 import type { Hub } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export const METRICS = {
   plenum_check_ok: 'Whether the check was able to run',
@@ -104,7 +105,7 @@ export const LIMITS: Readonly<Record<'secretIdLeft' | 'rotationLeft' | 'backupAg
 export const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
 
 export const accessDeniedGap = (what: string): string =>
-  `this token is not allowed to see ${what}: run \`plenum monitor setup\``
+  `this token is not allowed to see ${what}: run ${plenum('monitor setup')}`
 
 /** Counts the findings by project. Returns one sample per project, plus one for findings that belong to no project. */
 export function byProject(

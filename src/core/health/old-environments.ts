@@ -14,6 +14,7 @@ import { ifDenied } from './denied.ts'
 import type { KnownHost } from './host-findings.ts'
 import { readAirflowHosts } from './host-reports.ts'
 import { readPublished } from './published.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Holder {
   readonly who: string
@@ -42,7 +43,7 @@ export async function oldEnvironments(
       const holders = containersOf(variable).flatMap((service) => inService(hosts, { project, service, name }, since))
       if (isForAirflow(variable))
         holders.push(...inAirflow(hosts, name, since).filter(({ state }) => state === 'old' || !isVerified))
-      if (variable.to?.length === 0) holders.push({ who: 'what `plenum exec` started', state: 'unknown' })
+      if (variable.to?.length === 0) holders.push({ who: `what ${plenum('exec')} started`, state: 'unknown' })
       return holders
         .filter(({ state }) => (state === 'unknown' ? stage === 'wait' : state !== 'new'))
         .map(({ who, state }) => `${who} ${state === 'old' ? 'lacks' : 'may lack'} the new ${name}`)

@@ -10,6 +10,7 @@ import { locationOf } from '../workloads/location.ts'
 import { mustServe } from '../workloads/serving.ts'
 import type { CheckContext } from './context.ts'
 import { type Finding, listed, routine } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** On a private store, this is usually another branch's state, and `plenum apply` would delete that branch's entries. */
 export async function pendingFindings(
@@ -18,9 +19,9 @@ export async function pendingFindings(
   label: string,
 ): Promise<Finding[]> {
   if (addresses.length === 0) return []
-  if (!(await isPrivateStore(session))) return listed(addresses, label, 'run `plenum apply`')
-  if (!(await waitsForRun(session))) return listed(addresses, label, 'run `plenum up`')
-  const gap = 'the changes that the next `plenum run` applies'
+  if (!(await isPrivateStore(session))) return listed(addresses, label, `run ${plenum('apply')}`)
+  if (!(await waitsForRun(session))) return listed(addresses, label, `run ${plenum('up')}`)
+  const gap = `the changes that the next ${plenum('run')} applies`
   return [routine(`${gap}: ${abridged(addresses, 3)}`, undefined, { gap })]
 }
 

@@ -16,6 +16,7 @@ import type { Session } from '../entries/find.ts'
 import { type PipelineLogin, readPipelineLogin, teamOf } from '../reconcile/applied-commits.ts'
 import { accessDeniedGap, LIMITS, sample, secondsUntil } from './metrics.ts'
 import { notChecked, type Outcome, problem } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** By short role name. `unused`: no run has recorded a secret ID. A role is absent if the token may not read its record. */
 export async function checkPipelines(session: Session): Promise<Map<string, Outcome | 'unused'>> {
@@ -48,7 +49,7 @@ async function checkLogin(session: Session, role: HubRole, login: PipelineLogin)
   const invite = `\`${inviteCommand({ purpose: 'ci', host: host ?? 'HOST', environment, roles: [{ short }] })}\``
   const fix =
     host === undefined
-      ? `store the secret ID from \`plenum credentials renew ${short}\` in CI, or replace it with a runner (${invite}); then run the pipeline`
+      ? `store the secret ID from ${plenum(`credentials renew ${short}`)} in CI, or replace it with a runner (${invite}); then run the pipeline`
       : `check the runner's timer, or invite it again with ${invite}`
   const lockedOut = (why: string, hint: string | undefined): Outcome => ({
     findings: [problem(`the pipeline of role ${short} is locked out: ${why}`, hint, { subject: short })],

@@ -5,6 +5,7 @@
  */
 import * as z from 'zod'
 import { type CheckResult, VERDICT } from '../../hub/formats/check-result.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ProbeRun {
   /** When the probe started, in Unix ms. */
@@ -82,7 +83,7 @@ export function probeRunOf(checks: readonly CheckResult[], run: Pick<ProbeRun, '
   const results = (['problem', 'not-checked', 'warning'] as const).flatMap((state) => {
     const all = checks.filter((one) => one.state === state)
     const message = `${all.length - MAX_RESULTS} more results`
-    const rest = { code: VERDICT, state, subject: null, evidence: null, message, hint: 'run `plenum verify`' }
+    const rest = { code: VERDICT, state, subject: null, evidence: null, message, hint: `run ${plenum('verify')}` }
     return all.length > MAX_RESULTS ? [...all.slice(0, MAX_RESULTS), rest] : all
   })
   return { ...run, answered, isComplete, passed: isComplete && !checks.some(isProblem), results }

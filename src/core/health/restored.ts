@@ -10,6 +10,7 @@ import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { readLocalRecord, writeLocalRecord } from './local-record.ts'
 import { changePublished } from './published.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const LOCAL = z.object({ at: z.number(), isPending: z.boolean().optional() })
 
@@ -30,7 +31,7 @@ export async function sharePendingRestore(hub: OpenHub, { observer, signal }: Op
   await inSession(hub, { observer, signal }, 'change', shareRestore).catch((error: unknown) => {
     signal.throwIfAborted()
     const message = `other machines may show Airflow's results from before the restore: ${reasonOf(error)}`
-    warn(observer, message, 'run `plenum login --admin` on this machine')
+    warn(observer, message, `run ${plenum('login --admin')} on this machine`)
   })
 }
 

@@ -39,9 +39,10 @@ import { unlessRoleGone } from '../credentials/holdings.ts'
 import { isLive } from '../credentials/secret-ids.ts'
 import { readCredentials } from '../runtime/credential-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
-import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
 import { type CheckResult, THIS_MACHINE } from '../../hub/formats/check-result.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface RoleFilesSession extends OpenHub {
   readonly endpoint: Endpoint
@@ -128,7 +129,7 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
     findings.push({
       state: 'not-checked',
       message: `the containers' files of role ${shortRoleName(role)} were not checked: the server does not listen for containers`,
-      hint: `run \`${commandLineFor('down', at)}\`, then ${upCommand(at)}`,
+      hint: `run ${plenum('down', at.environment)}, then ${upCommand(at)}`,
     })
   return [...new Map(findings.map((one) => [one.message, one])).values()]
 }
@@ -224,7 +225,7 @@ function surroundingsOf({ target, endpoint }: Checking): Surroundings {
 }
 
 function upCommand(hub: OpenHub): string {
-  return `\`${commandLineFor('up', hub)}\``
+  return plenum('up', hub.environment)
 }
 
 function broken(hub: OpenHub, path: string, text: string): Finding {

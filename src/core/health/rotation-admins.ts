@@ -10,6 +10,7 @@ import { standInFor } from '../verify/stand-in.ts'
 import type { CheckContext } from './context.ts'
 import type { EntryStates } from './entry-states.ts'
 import { type Finding, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function checkRotationAdmins({ session, states, rotations }: CheckContext): Promise<Outcome> {
   const admins = session.hub.entries.filter((one) => isAdmin(session.hub, one))
@@ -36,7 +37,7 @@ function movedNote(hub: Hub, { id, project }: DeclaredEntry, stored: EntryStates
   const former = pathsOfObject(hub, 'connection', { id: name, project }).path
   const wasConnection = stored.get(former) !== undefined && hub.entries.every((one) => one.path !== former)
   if (!wasConnection) return undefined
-  return note(`${id} was not rotated since tasks could read it as connection ${name}`, `run \`plenum rotate ${id}\``)
+  return note(`${id} was not rotated since tasks could read it as connection ${name}`, `run ${plenum(`rotate ${id}`)}`)
 }
 
 /** Judges by the roles and policies in Vault, which an earlier release or an older checkout may have written. */
@@ -53,7 +54,7 @@ async function findReaders(session: Session, admins: readonly DeclaredEntry[]): 
     if (readers.length > 0)
       return problem(
         `the rotation admin ${id} can be read by role ${abridged(readers, 3)}`,
-        `update the Plenum or the checkout that last applied, run \`plenum apply\`, then \`plenum rotate ${id}\``,
+        `update the Plenum or the checkout that last applied, run ${plenum('apply')}, then ${plenum(`rotate ${id}`)}`,
         { subject: `secret:${id}` },
       )
     return unknown.length === 0 ? [] : notChecked(`whether role ${abridged(unknown, 3)} can read ${id}`)

@@ -16,6 +16,7 @@ import { spanText } from '../../base/text/span.ts'
 import { denied, type Finding, note, type Outcome, problem, routine } from './outcome.ts'
 import { findSharedUsers } from './shared-users.ts'
 import { entriesWithId } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function checkRotations(context: CheckContext): Promise<Outcome> {
   const { session, rotations } = context
@@ -36,7 +37,7 @@ export async function checkRotations(context: CheckContext): Promise<Outcome> {
   const left = Math.min(...all.flatMap(({ dueAt }) => (dueAt === null ? [] : secondsUntil(Date.parse(dueAt)))))
   // The maintenance service does this by itself, and reports a rotation that needs a person.
   const pending = session.target.maintenance === undefined ? note : routine
-  if (left <= 0) findings.push(pending('a rotation is due', 'run `plenum rotate --due`'))
+  if (left <= 0) findings.push(pending('a rotation is due', `run ${plenum('rotate --due')}`))
   if (findings.length > 0) return { findings, samples }
   return { summary: left === Infinity ? 'none due' : `next due in ${spanText(left)}`, findings, samples }
 }
@@ -50,7 +51,7 @@ async function waitOf(session: Session, rotation: Rotation): Promise<Finding> {
   const endsByItself =
     maintenance !== undefined &&
     (maintenance.retire_after !== undefined || reasons.every((one) => one.startsWith(IN_GRACE)))
-  const hint = `run \`plenum rotate --due\` to check again; ${retireFix(name)}`
+  const hint = `run ${plenum('rotate --due')} to check again; ${retireFix(name)}`
   return (endsByItself && !rotation.isStopped ? routine : note)(
     `the old value of ${name} is not retired yet${why}`,
     hint,
@@ -61,8 +62,8 @@ export const isReplacing = ({ stage }: Rotation): boolean => stage === 'set' || 
 
 export function resumeHint(name: string, { lacks, stage }: Rotation): string {
   if (lacks === 'rule') return orphanFix(name)
-  if (stage === 'wait') return `run \`plenum rotate ${name}\` to see why it waits; ${retireFix(name)}`
-  return `the rotation is at stage ${stage}: run \`plenum rotate ${name}\` to finish it`
+  if (stage === 'wait') return `run ${plenum(`rotate ${name}`)} to see why it waits; ${retireFix(name)}`
+  return `the rotation is at stage ${stage}: run ${plenum(`rotate ${name}`)} to finish it`
 }
 
 async function assess(session: Session, rotation: Rotation): Promise<{ findings: Finding[]; samples: Sample[] }> {
@@ -105,8 +106,7 @@ async function assess(session: Session, rotation: Rotation): Promise<{ findings:
   ]
   samples.push(sample('plenum_rotation_restart_needed', holders.length > 0, labels, holders))
   if (holders.length > 0) {
-    const restart =
-      'restart Airflow, or recreate a container with `docker compose up -d`; without a joined host, then run `plenum verify`'
+    const restart = `restart Airflow, or recreate a container with \`docker compose up -d\`; without a joined host, then run ${plenum('verify')}`
     const hint = rotation.stage === 'wait' ? `${restart}\n${retireFix(name)}` : restart
     findings.push(problem(`${name} was rotated, but ${abridged(holders, 3)}`, hint, about))
   }
@@ -114,7 +114,7 @@ async function assess(session: Session, rotation: Rotation): Promise<{ findings:
   const due = sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), labels)
   if (due.value < LIMITS.rotationLeft)
     findings.push(
-      problem(`${name} is due for rotation (${notesOf(due).join()})`, `run \`plenum rotate ${name}\``, about),
+      problem(`${name} is due for rotation (${notesOf(due).join()})`, `run ${plenum(`rotate ${name}`)}`, about),
     )
   return { findings, samples: [due, ...samples] }
 }

@@ -8,9 +8,10 @@ import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { isBorrowed } from '../credentials/borrowed-credentials.ts'
 import { unlessRoleGone } from '../credentials/holdings.ts'
 import { isLive } from '../credentials/secret-ids.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
 import { isSessionOnly } from '../runtime/session-only.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 const lookupPath = ({ name }: HubRole): string => `auth/${AUTH_MOUNT}/role/${name}/secret-id-accessor/lookup`
 
@@ -50,17 +51,17 @@ export async function checkSecretIds(
       ...check,
       state: 'problem',
       message: `role ${subject} has no live secret ID, so its clients cannot log in`,
-      hint: `${issueHint(session, role)}. If \`plenum revoke\` lists the role, lift the revocation first`,
+      hint: `${issueHint(session, role)}. If ${plenum('revoke')} lists the role, lift the revocation first`,
     }
   })
 }
 
 function issueHint(hub: OpenHub, role: HubRole): string {
   if (!isSessionOnly(hub))
-    return `run \`${commandLineFor('up', hub)}\` to issue one, and give it to the role's clients, or invite their host again`
-  const invite = `invite their host with \`${commandLineFor('credentials invite', hub)} --host NAME`
+    return `run ${plenum('up', hub.environment)} to issue one, and give it to the role's clients, or invite their host again`
+  const invite = `invite their host with \`${commandLine('credentials invite', hub.environment)} --host NAME`
   const name = shortRoleName(role)
   if (role.purpose.kind !== 'project')
     return `${invite}${isReader(role.purpose) && name !== 'airflow' ? ` ${name}` : ''}\``
-  return `${invite} --project ${role.purpose.project}\`. Without Compose, run \`${commandLineFor(`credentials renew ${name}`, hub)}\` and move the role's folder there`
+  return `${invite} --project ${role.purpose.project}\`. Without Compose, run ${plenum(`credentials renew ${name}`, hub.environment)} and move the role's folder there`
 }

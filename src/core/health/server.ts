@@ -7,13 +7,14 @@ import { type Endpoint, endpointOf } from '../runtime/endpoint.ts'
 import { localVaultOf } from '../runtime/local-vault.ts'
 import { silent } from '../runtime/observer.ts'
 import { mustServe, needsVault } from '../workloads/serving.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
 import { type Finding, note, type Outcome, problem } from './outcome.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { refusalOfLocalVault } from '../runtime/served.ts'
 import { findCheckoutContainers } from '../workloads/checkout-containers.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface ServerOutcome extends Outcome {
   /** 0 if the embedded server or the OpenBao service is stopped. */
@@ -76,7 +77,7 @@ function describeNodes(hub: OpenHub, nodes: readonly NodeState[], problems: read
   if (problems.length > 0) {
     const found = problems.map(({ code, message, hint }) => {
       const text = message.replace(/^GET \S+: /, '')
-      if (local) return problem(text, 'run `plenum down`, then `plenum up`')
+      if (local) return problem(text, `run ${plenum('down')}, then ${plenum('up')}`)
       // If the only node is unreachable, omit `hint`: the error message already says what to do.
       return problem(text, nodes.length === 1 && code === 'cluster-node-unreachable' ? undefined : hint)
     })
@@ -96,14 +97,14 @@ async function stoppedFinding(hub: OpenHub, signal: AbortSignal): Promise<Findin
     return all.some(needsVault)
       ? problem(
           'the OpenBao service is stopped, so Airflow cannot read from it',
-          `run \`${commandLineFor('up', hub)}\``,
+          `run ${plenum('up', hub.environment)}`,
         )
       : note('OpenBao service, stopped; it starts with Airflow')
   }
-  if (!(await mustServe(hub))) return note('embedded, stopped; `plenum run` starts it when needed')
+  if (!(await mustServe(hub))) return note(`embedded, stopped; ${plenum('run')} starts it when needed`)
   return problem(
-    'the embedded server is stopped; unless you start Airflow with `plenum run`, its lookups fail or get old values',
-    `run \`${commandLineFor('up --detach', hub)}\``,
+    `the embedded server is stopped; unless you start Airflow with ${plenum('run')}, its lookups fail or get old values`,
+    `run ${plenum('up --detach', hub.environment)}`,
   )
 }
 
@@ -116,7 +117,7 @@ export async function checkMembers({ session }: CheckContext): Promise<Outcome> 
   if (!isRaft(nodes)) return { summary: 'no raft members to list', findings: [], samples: [] }
   const notes = memberProblems(nodes, await readRaftMembers(client, signal)).map(({ message }) => message)
   return {
-    findings: notes.map((text) => problem(text, 'run `plenum cluster status`')),
+    findings: notes.map((text) => problem(text, `run ${plenum('cluster status')}`)),
     samples: [sample('plenum_cluster_problems', notes.length, { kind: 'members' }, notes)],
   }
 }

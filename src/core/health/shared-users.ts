@@ -9,6 +9,7 @@ import { compareLogins, loginsIn, rotatedLogins } from '../rotation/same-user.ts
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, problem } from './outcome.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const isDatabase = (by: string | undefined) => by === 'postgres' || by === 'mysql'
 
@@ -22,7 +23,7 @@ export async function findSharedUsers(context: CheckContext): Promise<Finding[]>
     const subject = `${entry.kind}:${entry.id}`
     if (compared?.conflicts.has(entry.path) !== true || found.some((one) => one.subject === subject)) return []
     const message = `the service does not rotate ${titleOf(entry)}, because the last apply found its login elsewhere`
-    return problem(message, 'run `plenum apply` to compare them again', { subject })
+    return problem(message, `run ${plenum('apply')} to compare them again`, { subject })
   })
   return [...found, ...held]
 }

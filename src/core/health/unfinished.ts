@@ -8,7 +8,7 @@ import {
   RENAMING_TO,
 } from '../../hub/formats/marks.ts'
 import type { SectionName } from '../../hub/formats/status-format.ts'
-import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../backups/unfinished-restore.ts'
+import { hasUnfinishedRestore, unfinishedRestore } from '../backups/unfinished-restore.ts'
 import { pendingProblem, readPending } from '../credentials/pending-revocations.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../entries/entry.ts'
 import { nameOf, type Session } from '../entries/find.ts'
@@ -23,6 +23,7 @@ import { accessDeniedGap } from './metrics.ts'
 import { denied, type Finding, notChecked, type Outcome, problem } from './outcome.ts'
 import { concerns } from './revocations.ts'
 import { isReplacing, resumeHint } from './rotations.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function checkUnfinished(context: CheckContext): Promise<Outcome> {
   const [restores, revocations, rotations, ofEntries] = await Promise.all(
@@ -46,7 +47,7 @@ const shownIn = (section: SectionName, found: readonly Finding[]): Finding[] =>
 
 async function findRestore(context: CheckContext): Promise<Finding[]> {
   if (!hasUnfinishedRestore(context.session) && (await context.backup()).restoreUnfinished !== true) return []
-  const { code, message, hint } = UNFINISHED_RESTORE
+  const { code, message, hint } = unfinishedRestore()
   return unlessRunning(context, /\brestore\b/, [problem(message, `${hint}, on the machine that started it`, { code })])
 }
 
@@ -106,7 +107,7 @@ function unfinishedIn(
       return unfinishedRename(session, entry, newId)
   }
   return [entry.path, ...(entry.copies ?? [])].some((path) => isUnfinished(stored.get(path)?.customMetadata ?? {}))
-    ? { message: `the move or copy of ${titleOf(entry)} is unfinished`, hint: 'run `plenum apply`' }
+    ? { message: `the move or copy of ${titleOf(entry)} is unfinished`, hint: `run ${plenum('apply')}` }
     : undefined
 }
 

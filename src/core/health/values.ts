@@ -16,6 +16,7 @@ import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const about = ({ kind, id, project }: Entry): Partial<Finding> => ({ subject: `${kind}:${id}`, project })
 
@@ -54,7 +55,7 @@ export async function checkValues(context: CheckContext): Promise<Outcome> {
     if (data === undefined) return []
     const loss = lossOf(session.hub, entry, { data, fields: new Map() })
     if (loss !== undefined) {
-      const hint = `fix it with \`plenum edit ${nameOf(session, entry)}\``
+      const hint = `fix it with ${plenum(`edit ${nameOf(session, entry)}`)}`
       return problem(`Airflow cannot read ${titleOf(entry)}: ${loss}`, hint, about(entry))
     }
     return (entry.declared === undefined ? [] : valueFindings(session.hub, entry.declared, data))
@@ -70,7 +71,9 @@ export async function checkValues(context: CheckContext): Promise<Outcome> {
       kind !== 'secret' && declared !== undefined && !values.has(path) && (declared.external || !isInSync(stored)),
   )
   if (unread > 0)
-    findings.push(notChecked(`whether Airflow can parse ${plural(unread, 'entry', 'entries')}`, 'run `plenum verify`'))
+    findings.push(
+      notChecked(`whether Airflow can parse ${plural(unread, 'entry', 'entries')}`, `run ${plenum('verify')}`),
+    )
   return { findings }
 }
 
@@ -102,11 +105,11 @@ export async function checkRevokedValues({ session, states, values, readsValues 
           problem(`${one.name} has a revoked value`, setHint(session.hub, { ...one, entry: declared }), about(entry)),
         )
     }
-    const hint = `replace it with \`plenum ${entry.declared?.rotate ? 'rotate' : 'edit'} ${nameOf(session, entry)}\``
+    const hint = `replace it with ${plenum(`${entry.declared?.rotate ? 'rotate' : 'edit'} ${nameOf(session, entry)}`)}`
     return [problem(`${titleOf(entry)} has a revoked value (${visible(names.join(', '))})`, hint, about(entry))]
   })
   const findings = found.flat()
   if (unread + revoked.unchecked.size > 0)
-    findings.push(notChecked('revoked values', 'run `plenum verify` with the `operator` or `ci` role'))
+    findings.push(notChecked('revoked values', `run ${plenum('verify')} with the \`operator\` or \`ci\` role`))
   return { findings }
 }

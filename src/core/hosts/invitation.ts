@@ -10,6 +10,7 @@ import { withClient } from '../../vault/with-client.ts'
 import { lookupWrapped, unwrapData } from '../../vault/wrapping.ts'
 import { HOST_IDENTITY, HOST_ROLES, HOST_VAULT, type HostLogin, parseHostLogin, readHostLogin } from './login-file.ts'
 import { hostConnection } from './session.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Everything but `token` can be read without redeeming the invitation, so a host can check and preview first. */
 export interface Invitation extends Pick<HostLogin, 'hub' | 'environment' | 'purpose' | 'host' | 'vault' | 'roles'> {
@@ -108,7 +109,7 @@ function explainRefusal(invitation: Invitation, cause: unknown): never {
       ? 'was already redeemed'
       : `expired at ${new Date(expiresAt).toISOString()}, or was redeemed before that`
   throw new CommandError('invitation-used', `the invitation ${state}; nothing was changed`, {
-    hint: `create a new one with \`${inviteCommand(invitation)}\`\nif you did not redeem it, somebody else may have: first run \`plenum revoke host:${host} -e ${environment}\``,
+    hint: `create a new one with \`${inviteCommand(invitation)}\`\nif you did not redeem it, somebody else may have: first run ${plenum(`revoke host:${host}`, environment)}`,
     cause,
   })
 }

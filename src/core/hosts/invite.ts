@@ -25,6 +25,7 @@ import { invitationText } from './invitation.ts'
 import { type HostRole, hostLoginText, type HostLookups, type HostVault } from './login-file.ts'
 import { hostMetadata, hostPolicy, hostRoleSettings, INVITED } from './policy.ts'
 import { readIssuable } from './session.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const MINUTE_MS = 60_000
 export const DEFAULT_LIFETIME_MS: number = 90 * 24 * 60 * MINUTE_MS
@@ -73,7 +74,9 @@ export function requireInvitable(
     throw new CommandError(
       'administrator-needed',
       "a host's login is a new role and policy, which only Vault's administrator may write with `confined: true`",
-      { hint: 'issue credentials with `plenum up` and copy their folder to the host, or use platform authentication' },
+      {
+        hint: `issue credentials with ${plenum('up')} and copy their folder to the host, or use platform authentication`,
+      },
     )
 }
 
@@ -149,7 +152,7 @@ function vaultOf({ target, endpoint }: InvitingSession, purpose: HostPurpose): H
   if (target.kind !== 'remote' || clientCert !== undefined)
     throw usageError(
       'this Vault is used with a client certificate, which an invitation cannot deliver',
-      'issue credentials with `plenum up` and copy their folder to the host',
+      `issue credentials with ${plenum('up')} and copy their folder to the host`,
     )
   const first = (purpose === 'airflow' ? target.airflowAddress : undefined) ?? target.address
   return {

@@ -11,6 +11,7 @@ import { isReadable } from '../runtime/role-files.ts'
 import { INSTALLED_SERVER_FILE } from '../systemd/installed-server.ts'
 import { hostUnitName } from '../systemd/unit-name.ts'
 import { HOST_VAULT, type HostVault } from './login-file.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The name of the file that the jobs' user can read. */
 export const RUNNER_FILE = 'pipeline.json'
@@ -41,7 +42,7 @@ export function requireRunnerApart(purpose: HostPurpose | 'server'): void {
       'host-unfit',
       `a CI runner cannot share a host with another role of Plenum, and this host has ${found.join(', ')}; nothing was changed`,
       {
-        hint: 'use another machine; if that role has ended here, run `plenum revoke host:NAME` and remove its units and files',
+        hint: `use another machine; if that role has ended here, run ${plenum('revoke host:NAME')} and remove its units and files`,
       },
     )
 }

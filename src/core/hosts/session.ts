@@ -20,6 +20,7 @@ import { withClient } from '../../vault/with-client.ts'
 import type { Credentials } from '../runtime/credential-files.ts'
 import { type HostLogin, type HostRole, type HostVault } from './login-file.ts'
 import { hostMetadata } from './policy.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export function hostConnection({ addresses, ...rest }: HostVault): Omit<VaultClientOptions, 'tokens'> {
   const [address, ...otherAddresses] = addresses
@@ -82,11 +83,11 @@ export async function readIssuable(
 ): Promise<string | CommandError> {
   if (denialsIn(await readPolicy(client, name, signal)).some(({ isWhole }) => isWhole))
     return new CommandError('revocation-in-force', `role ${short} is revoked, so it gets no new secret ID`, {
-      hint: 'run `plenum revoke` to see when the revocation can be lifted',
+      hint: `run ${plenum('revoke')} to see when the revocation can be lifted`,
     })
   return (
     (await readRoleId(client, AUTH_MOUNT, name, signal)) ??
-    new CommandError('role-missing', `role ${name} not found in Vault`, { hint: 'run `plenum up` to create it' })
+    new CommandError('role-missing', `role ${name} not found in Vault`, { hint: `run ${plenum('up')} to create it` })
   )
 }
 

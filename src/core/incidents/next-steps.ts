@@ -8,6 +8,7 @@ import { titleOf } from '../entries/entry.ts'
 import { nameOf } from '../entries/find.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { ExposedEntry, Remaining } from './remaining.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface NextStep {
   readonly message: string
@@ -16,7 +17,7 @@ export interface NextStep {
 
 const MAX_NAMES = 8
 
-const revokeCall = (of: string, flag: string): string => `\`plenum revoke ${visible(shellQuote(of))} ${flag}\``
+const revokeCall = (of: string, flag: string): string => plenum(`revoke ${visible(shellQuote(of))} ${flag}`)
 
 const withFields = (name: string, fields: readonly string[]): string =>
   fields.length === 0 ? name : `${name} (${visible(fields.join(', '))})`
@@ -30,7 +31,7 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
     const role = policy.replace(namePrefix(hub.hub), '')
     return {
       message: `${who} may have a token of role ${role}, which reads old and new values until ${isoSecond(expiresAt)}`,
-      hint: `wait until then, or stop that role on all hosts with \`plenum revoke role:${role}\``,
+      hint: `wait until then, or stop that role on all hosts with ${plenum(`revoke role:${role}`)}`,
     }
   })
   const add = (needs: ExposedEntry['needs'], what: string, hint: string): void => {
@@ -43,13 +44,13 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
   add(
     'set',
     'the secrets of',
-    `${when}change each on its own system, store it with \`plenum set ID FIELD\`, and try a connection with \`plenum test ID\``,
+    `${when}change each on its own system, store it with ${plenum('set ID FIELD')}, and try a connection with ${plenum('test ID')}`,
   )
   add('rotate', 'the current values of', `${when}run ${revokeCall(of, '--rotate')}`)
   add(
     'retire',
     'the old values, not retired yet, of',
-    'run `plenum rotate ID`, with --after 0s to skip the grace period',
+    `run ${plenum('rotate ID')}, with --after 0s to skip the grace period`,
   )
   const gone = deleted.map(({ entry, fields }) => withFields(titleOf(entry), fields))
   if (gone.length > 0)
@@ -66,17 +67,17 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
   if (suspects.length > 0)
     steps.push({
       message: `${who} may have ${plural(suspects.length, 'secret ID')} with no recorded owner, of ${[...new Set(suspects.map(({ role }) => role))].join(', ')}`,
-      hint: `give their clients new ones, then run \`plenum credentials retire ${suspects.map(({ accessor }) => `--accessor ${accessor}`).join(' ')}\``,
+      hint: `give their clients new ones, then run ${plenum(`credentials retire ${suspects.map(({ accessor }) => `--accessor ${accessor}`).join(' ')}`)}`,
     })
   if (mayHaveShares)
     steps.push({
       message: `${who} may have key shares, which open the backups and can generate a root token`,
-      hint: 'run `plenum cluster rekey --identity FILE`, with a --holder for each remaining holder',
+      hint: `run ${plenum('cluster rekey --identity FILE')}, with a --holder for each remaining holder`,
     })
   for (const key of backupKeys)
     steps.push({
       message: `${who} may have the key ${visible(key)}, for which the backups are encrypted`,
-      hint: 'replace it in maintenance.backup.recipients, and update the service with `plenum monitor invite`',
+      hint: `replace it in maintenance.backup.recipients, and update the service with ${plenum('monitor invite')}`,
     })
   return steps
 }

@@ -10,6 +10,7 @@ import { warn } from '../runtime/observer.ts'
 import { changeExposure, type Exposure } from './exposure.ts'
 import { readReach } from './reach.ts'
 import { digestIn, fieldIn, readSecretsAt, traceOf } from './secrets.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Loss extends Pick<Exposure, 'of' | 'suspects' | 'machines' | 'mayHaveShares' | 'holders'> {
   /** The Vault names of the roles whose secret IDs are about to be destroyed. Each has a policy of the same name. */
@@ -28,7 +29,7 @@ export async function recordThenEnd<T>(session: Session, loss: Loss, end: () => 
     await end()
     warn(
       session.observer,
-      `${loss.of} is revoked, but \`plenum status\` will not list the secrets that you must replace`,
+      `${loss.of} is revoked, but ${plenum('status')} will not list the secrets that you must replace`,
     )
     throw error
   }
@@ -75,5 +76,5 @@ export async function recordExposure(session: Session, { roles, reach, ...loss }
 }
 
 export function exposureStep(of: string): string {
-  return `fail \`plenum status\` until the secrets that ${of} could read are replaced, or you accept the risk`
+  return `fail ${plenum('status')} until the secrets that ${of} could read are replaced, or you accept the risk`
 }

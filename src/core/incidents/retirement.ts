@@ -16,6 +16,7 @@ import { type HubSecretId, revokeTokensOf } from '../credentials/secret-ids.ts'
 import { describeLastUse, readUses, type Use } from '../credentials/uses.ts'
 import type { Session } from '../entries/find.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Says what stops working without the `chosen` ones of all `secretIds`. */
 export async function describeRetirement(
@@ -41,7 +42,7 @@ export async function describeRetirement(
         ? [`  role ${role} has no other secret ID: every client that logs in with this role WILL STOP WORKING`]
         : []),
       ...(held.includes(accessor)
-        ? [`  this machine uses this secret ID: run \`plenum credentials renew ${role}\` first`]
+        ? [`  this machine uses this secret ID: run ${plenum(`credentials renew ${role}`)} first`]
         : []),
       ...(batchSeconds === undefined
         ? []
@@ -56,7 +57,7 @@ function airflowWarning(use: Use | undefined): string {
   const addresses = [...(use?.addresses ?? [])].map((one) => visible(one) || 'this machine')
   const who =
     use === undefined ? 'an Airflow that has a copy of it' : `Airflow uses it from ${abridged(addresses, 3)}, and`
-  return `  ${who} STOPS WORKING until it has another: \`plenum credentials invite\` gives a host its own`
+  return `  ${who} STOPS WORKING until it has another: ${plenum('credentials invite')} gives a host its own`
 }
 
 /** @throws {CommandError | VaultError} */
@@ -80,7 +81,7 @@ export async function retire(at: Session, chosen: readonly HubSecretId[]): Promi
     'revocation-denied',
     'the secret IDs were revoked, but this token is not allowed to revoke the tokens issued with them',
     {
-      hint: "the tokens work until they expire; to revoke all of a role's tokens, log in with the `operator` role and run `plenum revoke ROLE`",
+      hint: `the tokens work until they expire; to revoke all of a role's tokens, log in with the \`operator\` role and run ${plenum('revoke ROLE')}`,
     },
   )
 }

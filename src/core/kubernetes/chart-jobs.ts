@@ -7,7 +7,7 @@ import * as z from 'zod'
 import { CommandError } from '../../base/findings/failure.ts'
 import { admitsAccount, serviceAccountsOf } from '../../hub/index.ts'
 import { accountName } from './account-tokens.ts'
-import { ADD_ACCOUNT, checkedWorkloads, type ReleaseFacts } from './check-release.ts'
+import { addAccount, checkedWorkloads, type ReleaseFacts } from './check-release.ts'
 import type { Kubectl } from './kubectl.ts'
 import type { ReleaseFinding } from './release-findings.ts'
 import { parsed } from './workloads.ts'
@@ -36,12 +36,12 @@ export async function jobFindings(facts: ReleaseFacts, kubectl: Kubectl): Promis
           ...own,
           severity: 'warning',
           text: `${text}. Whether its job is switched on was not checked: ${jobs.reason}`,
-          hint: `if the job runs, ${ADD_ACCOUNT}`,
+          hint: `if the job runs, ${addAccount()}`,
         },
       ]
     const effect = "The Helm job that runs with this account cannot read Airflow's options from Vault"
     return jobs.includes(account.name)
-      ? [{ ...own, severity: 'error', text: `${text}. ${effect}`, hint: ADD_ACCOUNT }]
+      ? [{ ...own, severity: 'error', text: `${text}. ${effect}`, hint: addAccount() }]
       : []
   })
 }

@@ -5,8 +5,9 @@ import { accountName } from './account-tokens.ts'
 import { UNKNOWN } from './airflow-processes.ts'
 import type { TeamPods } from './pod-setup.ts'
 import type { CheckedWorkload, DeployedRelease } from './read-release.ts'
-import { type ReleaseFinding, UPGRADE } from './release-findings.ts'
+import { type ReleaseFinding, upgradeHint } from './release-findings.ts'
 import { type Route, routesIn, SHARED_ONLY, teamEnv } from './team-policy.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ReleaseFacts {
   readonly hub: Pick<Hub, 'teams' | 'airflow' | 'entries'>
@@ -79,7 +80,7 @@ function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
         ...own,
         severity: 'error',
         text: `role ${role.name} does not accept the workload's service account ${accountName(account)}`,
-        hint: ADD_ACCOUNT,
+        hint: addAccount(),
       }
     else if (!exists(account, facts))
       yield {
@@ -91,8 +92,8 @@ function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
   }
 }
 
-export const ADD_ACCOUNT =
-  'add the service account to plenum.yaml and run `plenum apply`, or give the workload an account that the role accepts'
+export const addAccount = (): string =>
+  `add the service account to plenum.yaml and run ${plenum('apply')}, or give the workload an account that the role accepts`
 
 function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
   for (const role of facts.roles) {
@@ -139,8 +140,8 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
     const own = workloads.filter((one) => one.role.name === name)
     const problem = teams.includes(purpose.project) ? missingWorkers(role, purpose.project, own, facts) : undefined
     const hint = workloads.some(({ isOfChart }) => isOfChart)
-      ? UPGRADE
-      : `run \`plenum airflow config patch --project ${purpose.project}\` to print the team's worker settings. For a task's pod, replace \`patch\` with \`pod-override\``
+      ? upgradeHint()
+      : `run ${plenum(`airflow config patch --project ${purpose.project}`)} to print the team's worker settings. For a task's pod, replace \`patch\` with \`pod-override\``
     if (problem !== undefined) yield { ...problem, kind: 'role', name, hint }
     yield* taskAccountFindings(role, purpose.project, facts)
     for (const central of roles.filter((one) => one.purpose.kind === 'shared'))

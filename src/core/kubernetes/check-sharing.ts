@@ -4,6 +4,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { type Code, readersOf } from './chart-sharing.ts'
 import { teamsWithWorkers } from './hub-pods.ts'
 import type { ReleaseFinding } from './release-findings.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type DagCode = Pick<Code, 'files' | 'uses' | 'launches'>
 
@@ -30,7 +31,7 @@ export function sharingFindings(
       kind: 'release',
       name: release,
       text: `${entry.id} is not shared with ${first.why}`,
-      hint: 'if that code needs the entry, add `share_with` or `shared: true` to it in plenum.yaml, and run `plenum apply`',
+      hint: `if that code needs the entry, add \`share_with\` or \`shared: true\` to it in plenum.yaml, and run ${plenum('apply')}`,
     }
   })
 }

@@ -5,7 +5,7 @@
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import type { DeclaredEntry, Hub, HubRole } from '../../hub/index.ts'
-import { KEPT_FOR_ROLLBACK, type ReleaseProblem } from './release-findings.ts'
+import { keptForRollback, type ReleaseProblem } from './release-findings.ts'
 
 /** This variable is ignored, because the chart sets it in every container. */
 const METADATA = 'AIRFLOW_CONN_AIRFLOW_DB'
@@ -46,7 +46,7 @@ export function exposedVariables(
       refused,
       'which the container would not be allowed to read from Vault',
       'remove the environment variable from the workload, or share the matching entry in plenum.yaml',
-    ).map((one) => (isKept ? { ...one, ...KEPT_FOR_ROLLBACK } : one)),
+    ).map((one) => (isKept ? { ...one, ...keptForRollback() } : one)),
     ...problem(
       'warning',
       purpose.kind === 'team' ? own.filter((name) => !byName.has(name)) : [],

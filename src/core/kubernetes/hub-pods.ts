@@ -17,10 +17,11 @@ import {
 import { type AirflowEndpoint, settingsOptions } from '../credentials/airflow-files.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 import { inPod } from '../credentials/role-folder.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import { sidecarOf, whyNoSidecar } from './agent-sidecar.ts'
 import { podPackage } from './pod-package.ts'
 import type { PodReader, PodSetup } from './pod-setup.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Returns the projects that need dedicated workers. A project needs them if it reads any entry that is not shared with
@@ -128,5 +129,5 @@ function requireKwargsFile({ airflow }: Hub): void {
 /** Says how the pods come to get the names under `env_vars`. */
 export function updateHint(open: Pick<OpenHub, 'target' | 'environment'>): string {
   const flags = open.target.chartValues === undefined ? ' --update-release' : ''
-  return `run \`${commandLineFor(`adopt --allow-dirty${flags}`, open)}\`, then upgrade the release`
+  return `run ${plenum(`adopt --allow-dirty${flags}`, open.environment)}, then upgrade the release`
 }

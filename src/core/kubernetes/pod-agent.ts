@@ -2,7 +2,7 @@
 import type { Json } from '../../base/sensitive/index.ts'
 import { type AgentFile, parseAgentFile } from '../credentials/agent-file.ts'
 import type { ContainerView } from './container-view.ts'
-import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
+import { type ReleaseProblem, upgradeHint } from './release-findings.ts'
 import type { Container } from './workloads.ts'
 
 export function isAgentContainer({ name, image = '', command, args = [] }: Container): boolean {
@@ -31,7 +31,7 @@ export function findAgent(view: ContainerView, url: Json | undefined): { readonl
       problem = {
         severity: 'unchecked',
         text: 'the agent sidecar was not checked, because it has no --config argument',
-        hint: UPGRADE,
+        hint: upgradeHint(),
       }
     else if (file === undefined) return error('the agent sidecar has an invalid --config argument')
     else if ((flagOf(agent, '--port') ?? String(file.port)) === port) return { file }
@@ -48,5 +48,5 @@ function flagOf({ command = [], args = [] }: Container, flag: string): string | 
 }
 
 function error(text: string): ReleaseProblem {
-  return { severity: 'error', text, hint: UPGRADE }
+  return { severity: 'error', text, hint: upgradeHint() }
 }

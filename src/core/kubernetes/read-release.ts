@@ -16,13 +16,13 @@ import { exposedVariables } from './exposed-variables.ts'
 import { findRelease, wantedRole } from './find-release.ts'
 import type { Kubectl } from './kubectl.ts'
 import type { ReleaseOptions } from './release.ts'
-import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
+import { type ReleaseProblem, upgradeHint } from './release-findings.ts'
 import { hiddenOption, ifNotAirflow, initHint, type StoredOption, updateHint } from './workload-advice.ts'
 import {
   type OverriddenOptionProblem,
   initProblems,
   namedRole,
-  NO_SETTINGS,
+  noSettings,
   type RoleSettings,
   settingsOfRole,
   settingsProblems,
@@ -120,13 +120,13 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
   }
   const update = updateHint(workload, wanted.role)
   const advised = problems.map((one): ReleaseProblem => {
-    if (one === NO_SETTINGS && workload.component === UNKNOWN)
+    if (one.text === noSettings().text && workload.component === UNKNOWN)
       return {
         severity: 'unchecked',
         text: "cannot tell whether this container runs Airflow. It has Airflow's image or environment variables, but an unrecognised command and none of Plenum's settings",
         hint: ifNotAirflow(update, workload.main),
       }
-    return one.hint === UPGRADE ? { ...one, hint: update } : one
+    return one.hint === upgradeHint() ? { ...one, hint: update } : one
   })
   return { ...workload, role: wanted.role, problems: advised }
 }

@@ -1,5 +1,6 @@
 /** The findings of `plenum verify --kubectl`, as plain data. Findings never contain secret values. */
 import { groupBy } from '../../base/collections/groups.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ReleaseProblem {
   /** `unchecked` fails verification just like `error`, because the skipped check might have found an error. */
@@ -23,14 +24,14 @@ export interface ReleaseReport {
   readonly ok: boolean
 }
 
-export const UPGRADE =
-  'run `plenum adopt` or merge the output of `plenum airflow config helm` into your values, then upgrade the release'
+export const upgradeHint = (): string =>
+  `run ${plenum('adopt')} or merge the output of ${plenum('airflow config helm')} into your values, then upgrade the release`
 
 /** Replaces an error while the environment has `old_values: kept`. */
-export const KEPT_FOR_ROLLBACK: Omit<ReleaseProblem, 'text'> = {
+export const keptForRollback = (): Omit<ReleaseProblem, 'text'> => ({
   severity: 'warning',
-  hint: 'the old values were kept for a rollback: run `plenum adopt --remove-old`, then upgrade the release',
-}
+  hint: `the old values were kept for a rollback: run ${plenum('adopt --remove-old')}, then upgrade the release`,
+})
 
 /** Removes duplicates, sorts the most severe findings first, and groups findings with the same hint. */
 export function inOrder(findings: readonly ReleaseFinding[]): ReleaseFinding[] {

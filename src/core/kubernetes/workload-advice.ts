@@ -8,7 +8,8 @@ import type { HubRole } from '../../hub/index.ts'
 import { type AirflowWorkload, NOT_AIRFLOW } from './airflow-processes.ts'
 import { BUILT_IN_OPTIONS, BUILT_IN_VARIABLES_KEY } from './chart.ts'
 import type { ContainerView, GivenOption } from './container-view.ts'
-import { KEPT_FOR_ROLLBACK, type ReleaseProblem, UPGRADE } from './release-findings.ts'
+import { keptForRollback, type ReleaseProblem, upgradeHint } from './release-findings.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 /**
  * Reads an option's value from Vault. Resolves to a plain `undefined` if Vault could not be queried. If Vault has no
@@ -18,7 +19,7 @@ export type StoredOption = (option: string) => Promise<Sensitive<Json | undefine
 
 export function updateHint(workload: AirflowWorkload, role: HubRole): string {
   const inits = workload.inits.flatMap(({ view, isKnown }) => (isKnown ? view : []))
-  return workload.isOfChart ? UPGRADE : patchHint(workload, inits, role)
+  return workload.isOfChart ? upgradeHint() : patchHint(workload, inits, role)
 }
 
 export function initHint(workload: AirflowWorkload, init: ContainerView, role: HubRole): string {
@@ -38,7 +39,7 @@ function patchHint(
 ): string {
   const process = ['worker', 'dag-processor', 'triggerer'].includes(component) ? ` --for ${component}` : ''
   const call = [
-    'plenum airflow config patch',
+    commandLine('airflow config patch'),
     ...(purpose.kind === 'team' ? [`--project ${purpose.project}${process}`] : []),
     `--container ${main.container.name}`,
     ...inits.map(({ container }) => `--init-container ${container.name}`),
@@ -76,7 +77,7 @@ export async function hiddenOption(
       `make sure that Vault has the value that the container uses now, then ${remove}`,
     )
   return inVault.reveal() === inCluster
-    ? { ...problem('the values are equal', remove), ...(isKept && hasSwitch && KEPT_FOR_ROLLBACK) }
+    ? { ...problem('the values are equal', remove), ...(isKept && hasSwitch && keptForRollback()) }
     : problem(
         'the values differ',
         `unless Vault has the newer value, store the container's in Vault and verify again. After that, ${remove}`,

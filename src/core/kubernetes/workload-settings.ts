@@ -13,7 +13,8 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import type { ContainerView, GivenOption } from './container-view.ts'
 import { findAgent } from './pod-agent.ts'
 import { podEndpoint } from './pod-endpoint.ts'
-import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
+import { type ReleaseProblem, upgradeHint } from './release-findings.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Kwargs = Readonly<Record<string, Json | undefined>>
 
@@ -67,9 +68,8 @@ function roleOfKwargs<T extends RoleKwargs>(kwargs: Kwargs, all: readonly T[]): 
     : all.find(({ role }) => role.name === name)
 }
 
-export const NO_SETTINGS: ReleaseProblem = error(
-  "the container has none of Plenum's settings, so it does not read from Vault",
-)
+export const noSettings = (): ReleaseProblem =>
+  error("the container has none of Plenum's settings, so it does not read from Vault")
 
 /** Builds the problem for a setting that takes precedence over an option in Vault. */
 export type OverriddenOptionProblem = (option: string, given: GivenOption) => Promise<ReleaseProblem>
@@ -80,7 +80,7 @@ export async function settingsProblems(
   all: readonly RoleSettings[],
   hidden: OverriddenOptionProblem,
 ): Promise<ReleaseProblem[]> {
-  if (!isVaultBackend(await (await view.option('secrets.backend'))?.read())) return [NO_SETTINGS]
+  if (!isVaultBackend(await (await view.option('secrets.backend'))?.read())) return [noSettings()]
   const problems = await kwargsProblems(view, KWARGS, wanted, all)
   // In Airflow 3, tasks use the `[workers]` backend in preference to the `[secrets]` backend.
   const ofTasks = await (await view.option('workers.secrets_backend'))?.read()
@@ -209,7 +209,7 @@ async function readKwargs(
   if (given.form !== '') {
     const path = /^cat '?(\/[^\s']+)'?$/.exec(text)?.[1]
     const file = path === undefined ? undefined : await view.file(path)
-    if (file?.kind === 'missing') return error(`file ${path} not found in the container`, CREATE_SECRETS)
+    if (file?.kind === 'missing') return error(`file ${path} not found in the container`, createSecrets())
     if (file?.kind !== 'text')
       return {
         severity: 'warning',
@@ -222,9 +222,9 @@ async function readKwargs(
   return kwargs === undefined ? error(`the keyword arguments in ${given.from} are not a JSON object`) : { kwargs }
 }
 
-const CREATE_SECRETS =
-  'run `plenum airflow config helm` (or `patch`) to print the commands that create or update the Secrets'
+const createSecrets = (): string =>
+  `run ${plenum('airflow config helm')} (or \`patch\`) to print the commands that create or update the Secrets`
 
-function error(text: string, hint = UPGRADE): ReleaseProblem {
+function error(text: string, hint = upgradeHint()): ReleaseProblem {
   return { severity: 'error', text, hint }
 }

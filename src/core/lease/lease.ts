@@ -26,6 +26,7 @@ import {
   stampOf,
   writeLease,
 } from './stored.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface LeaseOptions {
   /** The project whose entries are written. Default: the whole hub. */
@@ -170,7 +171,7 @@ function goOnWithout({ observer }: LeaseSession, error: unknown, neverWaits: boo
     warn(
       observer,
       'this token is not allowed to take the lease, so another command may write at the same time',
-      "ask the hub's operator to run `plenum apply`",
+      `ask the hub's operator to run ${plenum('apply')}`,
       'apply-left-to-operator',
     )
   else if (isWithoutMount(error)) return

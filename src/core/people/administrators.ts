@@ -7,6 +7,7 @@ import { ADMINISTRATORS, personPolicy } from '../../hub/index.ts'
 import { listPolicies, listUsers, readAuthMounts, readUserPolicies } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import type { PeopleVault } from './context.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Administrator {
   readonly name: string
@@ -18,7 +19,8 @@ export interface Administrator {
   readonly canSignIn: boolean
 }
 
-export const AS_ADMINISTRATOR = 'run `plenum login --admin`, then run this command again as an administrator'
+export const asAdministrator = (): string =>
+  `run ${plenum('login --admin')}, then run this command again as an administrator`
 
 /** Returns the administrators, or `hidden` if there may be administrators that this token cannot see. */
 export async function readAdministrators({ hub, client, signal }: PeopleVault): Promise<Administrator[] | 'hidden'> {

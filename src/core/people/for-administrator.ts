@@ -8,6 +8,7 @@ import { capabilitiesOn } from '../apply/index.ts'
 import { grantPolicy, peopleMount, personPolicy } from '../../hub/index.ts'
 import type { PeopleVault } from './context.ts'
 import { type AccessChange, requestedGrants } from './grants.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * With `confined: true`, throws an error with instructions unless the token has an administrator's permissions. `name`
@@ -33,7 +34,7 @@ export async function requireAdministrator(
     ...(policies.length === 0
       ? []
       : [
-          `or to attach these policies to the existing user or group: ${policies.join(', ')} (\`plenum admin --with-people\` prints them)`,
+          `or to attach these policies to the existing user or group: ${policies.join(', ')} (${plenum('admin --with-people')} prints them)`,
         ]),
     ...(change.kind === 'remove' && name !== undefined
       ? [

@@ -20,6 +20,7 @@ import { readPolicy } from '../../vault/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn } from '../runtime/observer.ts'
 import type { PeopleVault } from './context.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * `add` sets the role in the listed projects and keeps the roles in other projects. `change` sets the role in the
@@ -86,20 +87,20 @@ export function foreignResourceError(what: string): CommandError {
     'people-name-taken',
     `${what} already exists and was not created by Plenum for this hub, so it was not changed`,
     {
-      hint: 'ask its owner to rename or remove it, then run `plenum apply` and try again',
+      hint: `ask its owner to rename or remove it, then run ${plenum('apply')} and try again`,
     },
   )
 }
 
 export function unknownPersonError(who: string): CommandError {
   return new CommandError('people-unknown', `${who} not found among this hub's users and groups`, {
-    hint: 'run `plenum people` to list users and groups, or `plenum access` to include access granted in other ways',
+    hint: `run ${plenum('people')} to list users and groups, or ${plenum('access')} to include access granted in other ways`,
   })
 }
 
 export function accessConflictError(who: string): CommandError {
   return new CommandError('people-changed-meanwhile', `another user has just changed the access of ${who}`, {
-    hint: 'check the current access with `plenum people`, then try again',
+    hint: `check the current access with ${plenum('people')}, then try again`,
   })
 }
 
@@ -119,7 +120,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
   const text = await readPolicy(client, name, signal)
   if (text === undefined)
     throw new CommandError('people-policy-missing', `policy ${name} does not exist in Vault yet`, {
-      hint: "ask the hub's operator to run `plenum apply`, which creates the policy",
+      hint: `ask the hub's operator to run ${plenum('apply')}, which creates the policy`,
     })
   if (!isMarkedPolicy(hub, text)) throw foreignResourceError(`policy ${name}`)
   if (grant.project === undefined || (hub.projects.length === 1 && text.includes(ANY_ID))) return

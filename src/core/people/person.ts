@@ -31,7 +31,7 @@ import { forgetBlocks, readActive } from '../records/active-revocations.ts'
 import { liftHint } from '../credentials/revocation-guards.ts'
 import { warn } from '../runtime/observer.ts'
 import type { AccessStep } from '../runtime/steps.ts'
-import { type Administrator, AS_ADMINISTRATOR, notChecked, readAdministrators } from './administrators.ts'
+import { type Administrator, asAdministrator, notChecked, readAdministrators } from './administrators.ts'
 import { type LogRemoval, type PeopleVault, withLog } from './context.ts'
 import { requireAdministrator } from './for-administrator.ts'
 import {
@@ -43,6 +43,7 @@ import {
   foreignResourceError,
   policiesAfter,
 } from './grants.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** `link` creates a new single-use link, to reset a forgotten password. */
 export type PersonChange = AccessChange | { readonly kind: 'link' }
@@ -209,10 +210,10 @@ class PersonSteps {
     const isKnown = present !== undefined || isExternal || (hasOwn && change.kind === 'remove')
     if (administrators === 'hidden' && !isKnown && change.kind !== 'add')
       throw new CommandError('people-needs-administrator', notChecked(name), {
-        hint: `the hub has no user with this name. To check the administrators too, ${AS_ADMINISTRATOR}`,
+        hint: `the hub has no user with this name. To check the administrators too, ${asAdministrator()}`,
       })
     if (administrators === 'hidden' && (change.kind === 'remove' || change.kind === 'change'))
-      warn(observer, notChecked(name), AS_ADMINISTRATOR, 'people-needs-administrator')
+      warn(observer, notChecked(name), asAdministrator(), 'people-needs-administrator')
     if (change.kind === 'remove') {
       if (!isKnown && !isAdministrator) throw unknownPersonError(name)
       const taken = describePolicies(hub, name, { given: [], taken: (present ?? []).filter((one) => one !== own.name) })
@@ -230,7 +231,7 @@ class PersonSteps {
       throw isAdministrator
         ? usageError(
             `${name} is a cluster administrator, not a user of this hub`,
-            `run \`plenum people remove ${name}\` to remove an administrator, or \`plenum cluster harden --admin ${name}\` to add one`,
+            `run ${plenum(`people remove ${name}`)} to remove an administrator, or ${plenum(`cluster harden --admin ${name}`)} to add one`,
           )
         : unknownPersonError(name)
     if (isAdministrator && administrators.some((one) => one.name === name && one.canSignIn))

@@ -4,6 +4,7 @@
  */
 import { idOf } from './address.ts'
 import type { ActualSettings, DesiredSettings, Settings, Verdict } from './plan.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Checks that the method is enabled, has the right type and is configured. `actual.settings.configured` is false if it
@@ -22,7 +23,7 @@ export function foreignMethodVerdict(desired: DesiredSettings, actual: ActualSet
   if (actual === undefined)
     return blocked(
       `auth/${mount} is not enabled`,
-      `enable it with \`vault auth enable -path=${mount} ${type}\`, then ${CONFIGURE[type]?.(mount) ?? 'configure it'}${SETUP}`,
+      `enable it with \`vault auth enable -path=${mount} ${type}\`, then ${CONFIGURE[type]?.(mount) ?? 'configure it'}${setupHint()}`,
     )
   const found = typeOf(actual.settings)
   if (found !== type)
@@ -31,12 +32,12 @@ export function foreignMethodVerdict(desired: DesiredSettings, actual: ActualSet
       'specify the mount of an auth method with the right type',
     )
   if (actual.settings['configured'] === false)
-    return blocked(`auth/${mount} is not configured`, `${CONFIGURE[type]?.(mount) ?? 'configure it'}${SETUP}`)
+    return blocked(`auth/${mount} is not configured`, `${CONFIGURE[type]?.(mount) ?? 'configure it'}${setupHint()}`)
   return { kind: 'unchanged' }
 }
 
-const SETUP =
-  '. For Airflow on Kubernetes, `plenum airflow config helm` prints all setup commands. Add --setup to run them'
+const setupHint = (): string =>
+  `. For Airflow on Kubernetes, ${plenum('airflow config helm')} prints all setup commands. Add --setup to run them`
 
 function typeOf({ type }: Settings): string {
   return typeof type === 'string' ? type : 'unknown'

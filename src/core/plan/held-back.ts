@@ -5,6 +5,7 @@
 import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, RevertedField, Verdict } from './plan.ts'
 import { removalDrift } from './removals.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export const SAMPLE_HINT = 'set the real value in the environment, or in a file that comes earlier in env_files'
 
@@ -42,7 +43,7 @@ export function heldDeletions(deletions: readonly Change[], drifted: readonly Dr
     const successor = successors.get(address)
     if (successor === undefined) return []
     const text = `this entry is no longer declared, but is kept until its replacement, ${idOf(successor)}, can be written`
-    return { kind, address, text, hint: "run `plenum rename` to change an entry's ID and keep its value" }
+    return { kind, address, text, hint: `run ${plenum('rename')} to change an entry's ID and keep its value` }
   })
 }
 
@@ -67,8 +68,8 @@ export function revertsText(returns: readonly RevertedField[]): string {
 
 export function revertsHint(returns: readonly RevertedField[]): string {
   if (returns.some(({ isAfterDeletion }) => isAfterDeletion))
-    return 'the newest version in Vault is deleted, and may differ from the declared value. Run `plenum restore` to recover that version, or pass --overwrite to write the declared value'
+    return `the newest version in Vault is deleted, and may differ from the declared value. Run ${plenum('restore')} to recover that version, or pass --overwrite to write the declared value`
   return returns.every(({ reason }) => reason === 'set')
-    ? 'your files are missing a change made with `plenum set`: commit or pull that change, or pass --overwrite to undo it'
-    : 'update the value at its source. To revert to the old value on purpose, run `plenum restore` or pass --overwrite'
+    ? `your files are missing a change made with ${plenum('set')}: commit or pull that change, or pass --overwrite to undo it`
+    : `update the value at its source. To revert to the old value on purpose, run ${plenum('restore')} or pass --overwrite`
 }

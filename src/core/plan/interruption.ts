@@ -13,6 +13,7 @@ import {
 } from '../../hub/index.ts'
 import { idOf } from './address.ts'
 import type { Change, Plan } from './plan.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Interruption {
   readonly text: string
@@ -27,7 +28,7 @@ export function interruptionOf(hub: Hub, { changes }: Plan): Interruption | unde
   if (ended !== undefined && layoutPolicies(hub).some((name) => made.includes(name))) {
     return {
       text: `this change would delete role ${ended} before Airflow has its new settings`,
-      hint: `first set \`teams: moving\`, run \`plenum up\` and give Airflow the new settings. Then set \`teams: ${hub.teams ?? 'together'}\``,
+      hint: `first set \`teams: moving\`, run ${plenum('up')} and give Airflow the new settings. Then set \`teams: ${hub.teams ?? 'together'}\``,
     }
   }
   if (hub.teams === undefined) return undefined
@@ -100,7 +101,7 @@ function listNeeded(
   if (lost.length === 0) return undefined
   return {
     text: `workers that are still configured for a provider older than 4.8 would lose access to entries shared with all teams: ${idsOf(lost)}`,
-    hint: 'apply this change when you can restart the workers with the new settings from `plenum up`',
+    hint: `apply this change when you can restart the workers with the new settings from ${plenum('up')}`,
   }
 }
 

@@ -10,6 +10,7 @@ import { interruptedHistory, isCopy, isRenameTarget, RENAMED_FROM, RENAMING_TO }
 import { addressOf, idOf, isEntry } from './address.ts'
 import type { Actual, Address, Blocked, Desired } from './plan.ts'
 import { shellQuote } from '../../airflow/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Renames {
   /** The entries that the plan must neither create nor delete, as `kind:id`. */
@@ -33,7 +34,7 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
     )
     if (!isCopied && (declared.has(address) || !declared.has(renamed) || stored.has(renamed))) continue
     leftAlone.add(address).add(renamed)
-    const hint = `finish it with \`plenum rename ${visible([address, newId].map(shellQuote).join(' '))}\``
+    const hint = `finish it with ${plenum(`rename ${visible([address, newId].map(shellQuote).join(' '))}`)}`
     blocked.push({ kind, address, text: `the rename to ${visible(newId)} is unfinished`, hint })
   }
   for (const { kind, address: renamed, managed, metadata, version, team } of live) {
@@ -49,8 +50,7 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {
       leftAlone.add(address).add(renamed)
       const text = `the entry was renamed to ${visible(idOf(renamed))}, but this plenum.yaml still has the old ID`
-      const hint =
-        'update your checkout, or undo the rename with `plenum rename`. Passing --overwrite would delete the renamed entry'
+      const hint = `update your checkout, or undo the rename with ${plenum('rename')}. Passing --overwrite would delete the renamed entry`
       blocked.push({ kind, address, text, hint })
     }
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { EXTERNAL_HINT } from '../../hub/index.ts'
+import { externalHintText } from '../../hub/index.ts'
 import { planDocument } from './document.ts'
 import type { Change, Plan } from './plan.ts'
 import { renderPlan, type RenderPlanOptions } from './render.ts'
@@ -97,7 +97,9 @@ describe('renderPlan', () => {
       '                        name another',
       '  x connection  gone    declared as external, but not found in Vault',
       '  x variable    gone    declared as external, but not found in Vault',
-      ...EXTERNAL_HINT.split('\n').map((line) => `${' '.repeat(24)}${line}`),
+      ...externalHintText()
+        .split('\n')
+        .map((line) => `${' '.repeat(24)}${line}`),
       '',
       '1 blocked, 2 missing, 26 unchanged',
     ])

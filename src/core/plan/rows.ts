@@ -1,6 +1,6 @@
 /** Builds the text of each row of a plan. `render.ts` aligns and colours the rows. */
-import { EXTERNAL_HINT, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
-import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
+import { externalHintText, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
+import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { revertsHint, revertsText } from './held-back.ts'
 import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Plan, Shadow } from './plan.ts'
@@ -105,7 +105,7 @@ export function missingRow(address: Address, { restoreHints, addHints }: Pick<Pl
     tone: 'bad',
     text,
     note: '',
-    hint: restoreHints?.[address] ?? addHints?.[address] ?? EXTERNAL_HINT,
+    hint: restoreHints?.[address] ?? addHints?.[address] ?? externalHintText(),
   }
 }
 
@@ -120,7 +120,7 @@ export function unmanagedRow(address: Address): Row {
 }
 
 export function fromUiRow(address: Address): Row {
-  return { ...unmanagedRow(address), text: NOT_DECLARED, hint: DECLARE_HINT }
+  return { ...unmanagedRow(address), text: NOT_DECLARED, hint: declareHint() }
 }
 
 export function hiddenRow(address: ActualHidden['address']): Row {

@@ -11,6 +11,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { isCopy, isImportedOrSynced, PROJECT, SHARED } from '../../hub/index.ts'
 import { idOf, isEntry } from './address.ts'
 import type { Actual, ActualEntry, Address, Blocked, Desired, DesiredEntry } from './plan.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Separation {
   readonly desired: readonly Desired[]
@@ -203,5 +204,5 @@ function notShared({ kind, address, path, deleted }: ActualEntry): Blocked {
 }
 
 export function handOverCommand(address: Address, overwrite = false): string {
-  return `\`plenum apply --hand-over ${visible(shellQuote(idOf(address)))}${overwrite ? ' --overwrite' : ''}\``
+  return plenum(`apply --hand-over ${visible(shellQuote(idOf(address)))}${overwrite ? ' --overwrite' : ''}`)
 }

@@ -11,34 +11,36 @@ import { lostOptionCauses } from './causes.ts'
 import type { WorkloadAnswer } from './combine.ts'
 import { mergeObservations, type Observation } from './observations.ts'
 import { usualHint } from './hints.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Advice = Pick<Observation, 'message' | 'hint'>
 
-const FALLBACKS = {
-  database: {
-    message: "Airflow's database has rows with the same IDs",
-    hint: usualHint('removeRows'),
-  },
-  environment: {
-    message: 'AIRFLOW_CONN_* or AIRFLOW_VAR_* variables have old values',
-    hint: usualHint('removeVariables'),
-  },
-} as const
+const fallbacks = () =>
+  ({
+    database: {
+      message: "Airflow's database has rows with the same IDs",
+      hint: usualHint('removeRows'),
+    },
+    environment: {
+      message: 'AIRFLOW_CONN_* or AIRFLOW_VAR_* variables have old values',
+      hint: usualHint('removeVariables'),
+    },
+  }) as const
 
-const LISTED_COPY: Advice = {
+const listedCopy = (): Advice => ({
   message: 'AIRFLOW_CONN_* or AIRFLOW_VAR_* variables under env_vars differ from the entries that hooks get',
-  hint: 'store the right value in the variable with `plenum set`, and remove the entry',
-}
+  hint: `store the right value in the variable with ${plenum('set')}, and remove the entry`,
+})
 
 /** `--remove-rows` would also delete the rows that users edit. */
-const DELETE_IN_AIRFLOW = "delete these rows in Airflow's UI, unless `plenum sync` needs them"
+const deleteInAirflow = (): string => `delete these rows in Airflow's UI, unless ${plenum('sync')} needs them`
 
 /** A row has no date, so nothing shows which side is newer. */
-const HIDDEN_ROW: Advice = {
+const hiddenRow = (): Advice => ({
   message: "Airflow's database has rows that differ from Vault, and tasks get Vault's values",
-  hint: 'if the row is right, enter its values with `plenum edit ID` (`plenum sync` copies only rows that changed in Airflow). If Vault is right and you do not use sync, remove only the row: `airflow connections delete ID` or `airflow variables delete ID`',
-}
+  hint: `if the row is right, enter its values with ${plenum('edit ID')} (${plenum('sync')} copies only rows that changed in Airflow). If Vault is right and you do not use sync, remove only the row: \`airflow connections delete ID\` or \`airflow variables delete ID\``,
+})
 
 export function adviceChecks(deployment: Deployment, answers: readonly WorkloadAnswer[]): CheckResult[] {
   // The workloads share one database, but only the API server compares the undeclared rows.
@@ -60,7 +62,7 @@ function adviceFor(
   for (const { text, hint } of lostOptionCauses(answer))
     found.push({ code: 'airflow-option', state: 'problem', workload, message: text, hint })
   const when = answer.backend.isGuarded ? 'if the entry is removed from Vault' : 'whenever Vault is unavailable'
-  if (answer.hiddenRows?.length) for (const subject of hidden) warn('airflow-fallback', { ...HIDDEN_ROW, subject })
+  if (answer.hiddenRows?.length) for (const subject of hidden) warn('airflow-fallback', { ...hiddenRow(), subject })
   for (const lookup of lookups) {
     const subject = subjectOf(lookup)
     const { source, fallback, digests = {}, inEnvironment = digests } = results.get(subject) ?? {}
@@ -69,16 +71,16 @@ function adviceFor(
     if (source !== 'vault' || fallback === undefined || (fallback === 'database' && (isWanted || hidden.has(subject))))
       continue
     if (fallback === 'environment' && envVarDefining(hub, lookup.kind, lookup.id) !== undefined) {
-      if (differingFields(inEnvironment, digests).length > 0) warn('airflow-fallback', { ...LISTED_COPY, subject })
+      if (differingFields(inEnvironment, digests).length > 0) warn('airflow-fallback', { ...listedCopy(), subject })
       continue
     }
-    const { message, hint } = FALLBACKS[fallback]
-    const fix = fallback === 'database' && target.airflowWrites === true && !showsVault ? DELETE_IN_AIRFLOW : hint
+    const { message, hint } = fallbacks()[fallback]
+    const fix = fallback === 'database' && target.airflowWrites === true && !showsVault ? deleteInAirflow() : hint
     warn('airflow-fallback', { message: `${message}, which tasks get ${when}`, hint: fix, subject })
   }
   for (const subject of new Set(answer.teamRows))
     warn('airflow-fallback', {
-      ...FALLBACKS.database,
+      ...fallbacks().database,
       message: "Airflow's database has rows of a team's entries, which the other teams can read",
       subject,
     })
@@ -89,7 +91,8 @@ function adviceFor(
     })
   const unsaved = writerProblem(target, answer)
   if (unsaved !== undefined) found.push({ code: 'airflow-writer', state: 'problem', workload, ...unsaved })
-  if (answer.writer?.pages !== undefined) found.push({ code: 'airflow-pages', workload, ...PAGES[answer.writer.pages] })
+  if (answer.writer?.pages !== undefined)
+    found.push({ code: 'airflow-pages', workload, ...pageAdvice()[answer.writer.pages] })
   const unguarded = guardWarning(hub, answer)
   if (unguarded !== undefined) warn('airflow-backend', unguarded)
   const masking = maskingWarning(airflow)
@@ -105,26 +108,27 @@ function adviceFor(
 const ONLY_ROWS = "Airflow's Connections and Variables pages list only its database"
 const SAVES = 'A saved connection reaches Vault, and a save that Vault would hide is refused'
 
-const PAGES = {
-  vault: { state: 'ok', message: "Airflow's Connections and Variables pages show and edit Vault", hint: null },
-  version: { state: 'ok', message: `${ONLY_ROWS} before Airflow 3.3. ${SAVES}`, hint: null },
-  'multi-team': { state: 'ok', message: `${ONLY_ROWS} with core.multi_team. ${SAVES}`, hint: null },
-  internals: {
-    state: 'warning',
-    message: `${ONLY_ROWS}, because Plenum does not know this version's routes. ${SAVES}`,
-    hint: "upgrade Plenum. The API server's log has the error",
-  },
-  files: {
-    state: 'warning',
-    message: `${ONLY_ROWS}, because its files are from an earlier Plenum release`,
-    hint: usualHint('deliverWriter'),
-  },
-  policy: {
-    state: 'warning',
-    message: `${ONLY_ROWS}, because role airflow-writer may not list entries. ${SAVES}`,
-    hint: 'run `plenum apply` with the `operator` role',
-  },
-} as const
+const pageAdvice = () =>
+  ({
+    vault: { state: 'ok', message: "Airflow's Connections and Variables pages show and edit Vault", hint: null },
+    version: { state: 'ok', message: `${ONLY_ROWS} before Airflow 3.3. ${SAVES}`, hint: null },
+    'multi-team': { state: 'ok', message: `${ONLY_ROWS} with core.multi_team. ${SAVES}`, hint: null },
+    internals: {
+      state: 'warning',
+      message: `${ONLY_ROWS}, because Plenum does not know this version's routes. ${SAVES}`,
+      hint: "upgrade Plenum. The API server's log has the error",
+    },
+    files: {
+      state: 'warning',
+      message: `${ONLY_ROWS}, because its files are from an earlier Plenum release`,
+      hint: usualHint('deliverWriter'),
+    },
+    policy: {
+      state: 'warning',
+      message: `${ONLY_ROWS}, because role airflow-writer may not list entries. ${SAVES}`,
+      hint: `run ${plenum('apply')} with the \`operator\` role`,
+    },
+  }) as const
 
 const UNSAVED = 'connections that are saved in Airflow cannot reach Vault'
 
@@ -132,7 +136,7 @@ function writerProblem({ airflowWrites }: Deployment['target'], { writer }: Answ
   if (writer?.state === 'exposed')
     return {
       message: 'DAG code can read the login that writes connections to Vault',
-      hint: 'run `plenum adopt --allow-dirty` and `docker compose up -d`, then replace the login with `plenum revoke role:airflow-writer`',
+      hint: `run ${plenum('adopt --allow-dirty')} and \`docker compose up -d\`, then replace the login with ${plenum('revoke role:airflow-writer')}`,
     }
   if (writer?.state === 'no-login')
     return { message: `${UNSAVED}, because this container lacks the writing login`, hint: usualHint('deliverWriter') }

@@ -2,6 +2,7 @@
 import { CONTAINER_HOST_NAME } from '../runtime/embedded/container-listener.ts'
 import type { Answered, BackendInfo, ProbeFailure } from './answer.ts'
 import { usualHint } from './hints.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Cause {
   readonly text: string
@@ -19,7 +20,7 @@ export function causesOf(asked: BackendInfo, settings: string): readonly Cause[]
     return [
       {
         text,
-        hint: `import its secrets with \`plenum import backend\`, remove the setting that selects this backend, and ${startWith}`,
+        hint: `import its secrets with ${plenum('import backend')}, remove the setting that selects this backend, and ${startWith}`,
       },
     ]
   }
@@ -57,8 +58,7 @@ export function lostOptionCauses({ lostOptions }: Answered): readonly Cause[] {
 /** `kwargsFrom` is the setting that contains the backend's kwargs. */
 export function explainFailure({ cause, error, address, folder }: ProbeFailure, kwargsFrom = 'backend_kwargs'): Cause {
   const vault = address === undefined ? 'Vault' : `Vault at ${address}`
-  const route =
-    "check that Vault (or `plenum agent`) is running, and that this address (airflow_address or listen in plenum.yaml) works from Airflow's network"
+  const route = `check that Vault (or ${plenum('agent')}) is running, and that this address (airflow_address or listen in plenum.yaml) works from Airflow's network`
   const gateway = `add "${CONTAINER_HOST_NAME}:host-gateway" to the extra_hosts of Airflow's services`
   const seeError = 'run `airflow config get-value secrets backend` there to see the error'
   const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {
@@ -77,11 +77,11 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
     sealed: [`${vault} is sealed or unavailable`, 'unseal Vault, or check the load balancer or agent in front of it'],
     login: [
       `${vault} rejected the login (${error})`,
-      `run \`plenum plan\` to check the role, and \`plenum credentials\` for a lockout. ${usualHint('renew')}`,
+      `run ${plenum('plan')} to check the role, and ${plenum('credentials')} for a lockout. ${usualHint('renew')}`,
     ],
     denied: [
       `${vault} denied the read${folder === undefined ? '' : ` in ${folder}/`} (403)`,
-      "run `plenum revoke` to list revocations and `plenum plan` to check the role's policy, and compare Airflow's role, paths and kv_engine_version with `plenum airflow config`",
+      `run ${plenum('revoke')} to list revocations and ${plenum('plan')} to check the role's policy, and compare Airflow's role, paths and kv_engine_version with ${plenum('airflow config')}`,
     ],
     file: [
       `the backend cannot read its CA, certificate or token file (${error})`,
@@ -89,16 +89,16 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
     ],
     error: [
       `the lookup raised ${error}`,
-      'run `plenum why ID` to check the entry. If it is valid, run `airflow connections get ID` there',
+      `run ${plenum('why ID')} to check the entry. If it is valid, run \`airflow connections get ID\` there`,
     ],
     'kwargs-command': [`the command in ${kwargsFrom} failed`, usualHint('commandFiles')],
     'kwargs-json': [
       `the kwargs from ${kwargsFrom} are not a JSON object`,
-      'correct that setting or its file: `plenum airflow config` prints the right one',
+      `correct that setting or its file: ${plenum('airflow config')} prints the right one`,
     ],
     backend: [
       `the secrets backend cannot be created (${error})`,
-      `compare the backend and ${kwargsFrom} with \`plenum airflow config\`, or ${seeError}`,
+      `compare the backend and ${kwargsFrom} with ${plenum('airflow config')}, or ${seeError}`,
     ],
     'no-provider': [
       'the HashiCorp provider is not installed',

@@ -1,9 +1,11 @@
 /** The advice of the probe that depends on how Airflow runs. Pure. */
 import type { CheckResult } from '../../hub/formats/check-result.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
-const ADOPT = 'run `plenum adopt --allow-dirty`, then upgrade the release with the generated values file'
-const UPDATE = `${ADOPT}. If adopt offers --update-release, pass that too`
-const REMOVE_OLD = 'run `plenum adopt --remove-old`'
+const adoptHint = (): string =>
+  `run ${plenum('adopt --allow-dirty')}, then upgrade the release with the generated values file`
+const updateHint = (): string => `${adoptHint()}. If adopt offers --update-release, pass that too`
+const removeOld = (): string => `run ${plenum('adopt --remove-old')}`
 
 type Topic =
   | 'recreate'
@@ -18,53 +20,59 @@ type Topic =
   | 'writerLogin'
   | 'backend'
 
-const ADVICE: Readonly<Record<Topic, readonly [usual: string, forPods: string]>> = {
+const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: string]>> => ({
   recreate: [
     'A container gets new settings only when it is recreated (`docker compose up -d`, `helm upgrade`)',
     'A pod gets new settings only when the release is upgraded',
   ],
   renew: [
-    "If Airflow's credentials are outdated, run `plenum up`, deliver the role's credential folder to Airflow or its agent, and restart Airflow; a host that has joined needs a new invitation instead",
-    "Run `plenum verify --kubectl` to check the service accounts. With AppRole, update the role's Secret as `plenum airflow config helm` says",
+    `If Airflow's credentials are outdated, run ${plenum('up')}, deliver the role's credential folder to Airflow or its agent, and restart Airflow; a host that has joined needs a new invitation instead`,
+    `Run ${plenum('verify --kubectl')} to check the service accounts. With AppRole, update the role's Secret as ${plenum('airflow config helm')} says`,
   ],
   commandFiles: [
-    "check that the command's files exist there (`plenum up` writes them), and that Airflow's user can read them",
-    "check that the pod mounts the role's Secret, which `plenum airflow config helm` describes",
+    `check that the command's files exist there (${plenum('up')} writes them), and that Airflow's user can read them`,
+    `check that the pod mounts the role's Secret, which ${plenum('airflow config helm')} describes`,
   ],
   noPackage: [
-    'run `plenum up`, and give Airflow the PYTHONPATH that `plenum airflow config` prints, or set `airflow.backend: provider` in plenum.yaml. With `backend: wheel`, install the wheel plenum-airflow',
-    `install the wheel plenum-airflow in the image. Or set \`airflow.backend: plenum\`, and ${UPDATE}`,
+    `run ${plenum('up')}, and give Airflow the PYTHONPATH that ${plenum('airflow config')} prints, or set \`airflow.backend: provider\` in plenum.yaml. With \`backend: wheel\`, install the wheel plenum-airflow`,
+    `install the wheel plenum-airflow in the image. Or set \`airflow.backend: plenum\`, and ${updateHint()}`,
   ],
   unloaded: [
-    'run `plenum up`, give Airflow the PYTHONPATH that `plenum airflow config` prints (/run/plenum in an adopted compose project), and recreate Airflow. This needs Airflow 2.6.2 or later',
-    UPDATE,
+    `run ${plenum('up')}, give Airflow the PYTHONPATH that ${plenum('airflow config')} prints (/run/plenum in an adopted compose project), and recreate Airflow. This needs Airflow 2.6.2 or later`,
+    updateHint(),
   ],
-  unlisted: ["run `plenum up`, update any copy of the folder on Airflow's PYTHONPATH, and restart Airflow", ADOPT],
+  unlisted: [
+    `run ${plenum('up')}, update any copy of the folder on Airflow's PYTHONPATH, and restart Airflow`,
+    adoptHint(),
+  ],
   removeRows: [
-    'remove them with `plenum import finish airflow-db` (under Compose, `plenum adopt --remove-rows`) or in Airflow, unless `plenum sync` needs them',
-    `${REMOVE_OLD}, or remove them in Airflow, unless \`plenum sync\` needs them`,
+    `remove them with ${plenum('import finish airflow-db')} (under Compose, ${plenum('adopt --remove-rows')}) or in Airflow, unless ${plenum('sync')} needs them`,
+    `${removeOld()}, or remove them in Airflow, unless ${plenum('sync')} needs them`,
   ],
   removeVariables: [
     "remove them from Airflow's environment, and restart or recreate Airflow",
-    `${REMOVE_OLD}, then upgrade the release`,
+    `${removeOld()}, then upgrade the release`,
   ],
   deliverWriter: [
-    'run `plenum up` (on a joined host, pull and join again), then `docker compose up -d`. If that does not help, run `plenum adopt --allow-dirty` first',
-    ADOPT,
+    `run ${plenum('up')} (on a joined host, pull and join again), then \`docker compose up -d\`. If that does not help, run ${plenum('adopt --allow-dirty')} first`,
+    adoptHint(),
   ],
-  writerLogin: ['run `plenum up` (on a joined host, join again)', 'run `plenum apply`'],
+  writerLogin: [`run ${plenum('up')} (on a joined host, join again)`, `run ${plenum('apply')}`],
   backend: [
-    "update Airflow's settings (under Compose, with `plenum adopt --allow-dirty`; see docs/reference/secrets-backend.md), or set `airflow.backend: provider`",
-    `${UPDATE}. Or set \`airflow.backend: provider\``,
+    `update Airflow's settings (under Compose, with ${plenum('adopt --allow-dirty')}; see docs/reference/secrets-backend.md), or set \`airflow.backend: provider\``,
+    `${updateHint()}. Or set \`airflow.backend: provider\``,
   ],
-}
+})
 
 export function usualHint(name: Topic): string {
-  return ADVICE[name][0]
+  return advice()[name][0]
 }
 
 export function withPodHint(check: CheckResult): CheckResult {
   const { hint } = check
   if (hint === null) return check
-  return { ...check, hint: Object.values(ADVICE).reduce<string>((all, [usual, own]) => all.replace(usual, own), hint) }
+  return {
+    ...check,
+    hint: Object.values(advice()).reduce<string>((all, [usual, own]) => all.replace(usual, own), hint),
+  }
 }

@@ -18,16 +18,17 @@ import { type Cause, causesOf, explainFailure } from './causes.ts'
 import type { Probed, WorkloadAnswer } from './combine.ts'
 import { mergeObservations, type Observation } from './observations.ts'
 import { usualHint } from './hints.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Verdict = Pick<CheckResult, 'state' | 'cause' | 'message' | 'hint'>
 
-const NO_ENTRY: Cause = {
+const noEntry = (): Cause => ({
   text: 'Vault has no usable entry',
-  hint: 'give it a value in Vault; `plenum history` shows whether it was removed or revoked',
-}
-const SETTINGS = 'the settings that `plenum airflow config` prints'
-const COMPARE = `compare Airflow's settings with ${SETTINGS} for this environment`
+  hint: `give it a value in Vault; ${plenum('history')} shows whether it was removed or revoked`,
+})
+const printedSettings = (): string => `the settings that ${plenum('airflow config')} prints`
+const compareHint = (): string => `compare Airflow's settings with ${printedSettings()} for this environment`
 
 export function notChecked(cause: string, hint: string): CheckResult {
   return {
@@ -75,7 +76,7 @@ export function lookupChecks(
     ...absent.map((role) => ({
       ...notChecked(
         `found no workload that uses role ${role}`,
-        "start that role's workers, or run the DAG that `plenum airflow dag` prints on them",
+        `start that role's workers, or run the DAG that ${plenum('airflow dag')} prints on them`,
       ),
       subject: role,
     })),
@@ -168,11 +169,11 @@ function judgeValue(
   if (read !== undefined && path === undefined)
     return problem(
       `Airflow reads from ${read.path.replace(/[^/]*$/, '')}, which is not this environment's folder`,
-      COMPARE,
+      compareHint(),
     )
   const vault = read === undefined ? 'Vault' : `Vault at ${read.address}`
   if (outcome.kind === 'missing')
-    return problem(`Airflow gets a value from ${vault} that this environment does not have`, COMPARE)
+    return problem(`Airflow gets a value from ${vault} that this environment does not have`, compareHint())
   if (outcome.kind === 'denied' && hasExternalLogin(role)) {
     const message = `Airflow reads from ${vault} what policy ${role.name} denies, so its login lacks that policy`
     return { ...problem(message, attachPolicyHint(role)), cause: 'no-policy' }
@@ -182,7 +183,7 @@ function judgeValue(
     if (fields.length > 0)
       return problem(
         `what Airflow gets from ${vault} differs from the current entry in ${fields.join(', ')}`,
-        `${COMPARE}. If Airflow reads through an agent, check again after its cache expires`,
+        `${compareHint()}. If Airflow reads through an agent, check again after its cache expires`,
       )
   } else if (read === undefined || !isOwnVault(target, read.address, read.path.slice(0, -`/${path}`.length))) {
     return notChecked(
@@ -221,7 +222,7 @@ function judgeKept(
 ): Verdict | undefined {
   if (!target.keepsOldValues || kind !== 'option' || result.source !== 'environment') return undefined
   if (outcome.kind !== 'resolved' || differingFields(outcome.digests, result.digests).length > 0) return undefined
-  const hint = 'run `plenum adopt --remove-old`, then upgrade the release'
+  const hint = `run ${plenum('adopt --remove-old')}, then upgrade the release`
   return { state: 'warning', message: `${EFFECTS.environment}, with the same value`, hint }
 }
 
@@ -229,13 +230,16 @@ function judgeMiss(lookup: LookupFinding, result: LookupResult, answer: Workload
   if (result.asksApiServer && result.failure === undefined)
     return notChecked(
       'the worker leaves lookups to the API server, which could not be asked',
-      'start the API server and include it in airflow_location, or run the DAG that `plenum airflow dag` prints',
+      `start the API server and include it in airflow_location, or run the DAG that ${plenum('airflow dag')} prints`,
     )
   const cause = causeOfMiss(lookup, result, answer)
   const ofNew = result.isFatal ? 'the lookup fails in Airflow' : EFFECTS[result.source as keyof typeof EFFECTS]
   const effect =
     result.delivery === 'old' ? 'a running Airflow process keeps its value, but a new one gets none' : ofNew
-  return { ...problem(`${effect}: ${cause.text}`, cause.hint), cause: cause === NO_ENTRY ? 'no-entry' : undefined }
+  return {
+    ...problem(`${effect}: ${cause.text}`, cause.hint),
+    cause: cause.text === noEntry().text ? 'no-entry' : undefined,
+  }
 }
 
 function causeOfMiss(
@@ -243,7 +247,7 @@ function causeOfMiss(
   { failure, delivery }: LookupResult,
   { backend, provider }: WorkloadAnswer,
 ): Cause {
-  const [setting] = causesOf(backend, SETTINGS)
+  const [setting] = causesOf(backend, printedSettings())
   if (failure !== undefined) {
     const cause = explainFailure(failure, backend.kwargsFrom)
     const isProxied = setting !== undefined && backend.proxy !== undefined && failure.address !== undefined
@@ -263,15 +267,15 @@ function causeOfMiss(
       text: "Airflow's list of the env_vars is outdated",
       hint: usualHint('unlisted'),
     }
-  if (outcome.kind === 'missing' || outcome.kind === 'lost') return NO_ENTRY
+  if (outcome.kind === 'missing' || outcome.kind === 'lost') return noEntry()
   if (kind === 'option')
     return {
       text: "the option's `_secret` setting is missing, overridden or wrong",
-      hint: `remove any plain setting of the option, even an empty one in an env file, and ${COMPARE}`,
+      hint: `remove any plain setting of the option, even an empty one in an env file, and ${compareHint()}`,
     }
   return {
     text: `Vault at ${backend.host} has no entry at the backend's paths`,
-    hint: `${COMPARE}. If Airflow reads through an agent, restart Airflow after that cache expires`,
+    hint: `${compareHint()}. If Airflow reads through an agent, restart Airflow after that cache expires`,
   }
 }
 

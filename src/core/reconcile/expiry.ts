@@ -6,6 +6,7 @@ import { type Hub, ownFolder } from '../../hub/index.ts'
 import { readSecretVersions, type VaultClient, VaultError } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const CODE = 'vault-versions-expire'
 
@@ -94,7 +95,7 @@ export async function warnOfWrittenExpiry(
     warn(
       observer,
       `the changes were saved, but Plenum could not check whether they expire: ${error.message}`,
-      'run `plenum list --problems` to check',
+      `run ${plenum('list --problems')} to check`,
     )
   }
 }

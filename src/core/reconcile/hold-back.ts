@@ -40,6 +40,7 @@ import { type Observer, type OperationOptions, warn } from '../runtime/observer.
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { expiryDate } from './expiry.ts'
 import { readRecoveries } from './recover.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface HoldOptions extends OperationOptions {
   readonly client: VaultClient
@@ -48,7 +49,10 @@ interface HoldOptions extends OperationOptions {
   readonly isPrivate: boolean
 }
 
-const KEPT_BY_RUN: HeldRemoval = { text: '`plenum run` never drops a field', hint: 'run `plenum apply` to drop it' }
+const keptByRun = (): HeldRemoval => ({
+  text: `${plenum('run')} never drops a field`,
+  hint: `run ${plenum('apply')} to drop it`,
+})
 
 /** Adds the entries that must keep a field to `holds`. With `keepsFields`, that is every entry. Pure. */
 export function withKeptFields(
@@ -59,7 +63,7 @@ export function withKeptFields(
 ): ReadonlyMap<Address, Hold> {
   const all = new Map(holds)
   for (const { address, field } of removals) {
-    const removal = held.get(address) ?? (keepsFields ? KEPT_BY_RUN : undefined)
+    const removal = held.get(address) ?? (keepsFields ? keptByRun() : undefined)
     if (field !== undefined && removal !== undefined)
       all.set(address, { returns: [], samples: [], ...holds.get(address), removal })
   }
@@ -114,7 +118,7 @@ export async function readHolds(
     warn(
       observer,
       `this token cannot read Plenum's list of revoked values, so the new values of ${abridged(unchecked.sort(), 5)} were checked only against earlier versions`,
-      "ask the hub's operator to run `plenum apply`, which lets the hub's roles read the list of revoked values",
+      `ask the hub's operator to run ${plenum('apply')}, which lets the hub's roles read the list of revoked values`,
       'revoked-values-unchecked',
     )
   return holds

@@ -26,6 +26,7 @@ import { type Actual, addressOf, type Blocked, type Change, type Desired, isEntr
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, problemOf } from '../runtime/open-hub.ts'
 import { findNewReferences } from './new-references.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Resolves the entries of all projects that are not skipped. @throws {HubReferenceError} */
 export function resolveIncluded(open: OpenHub): ResolvedEntry[] {
@@ -101,7 +102,7 @@ async function deniedSources(hub: Hub, client: VaultClient, signal: AbortSignal)
       brokenReference(use, {
         code: 'plan-reference-denied',
         text: `this token is not allowed to read ${path}`,
-        hint: "run `plenum apply` once with a token that can read the path. That run updates the policies, so that the hub's roles can read the path too",
+        hint: `run ${plenum('apply')} once with a token that can read the path. That run updates the policies, so that the hub's roles can read the path too`,
       }),
     )
 }

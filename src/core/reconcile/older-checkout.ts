@@ -20,6 +20,7 @@ import { type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { readAppliedCommits } from './applied-commits.ts'
 import { type Checkout, checkoutsOf, relationTo, revisionsSince, rootOf } from './checkout.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface CheckoutOptions extends OperationOptions {
   readonly client: VaultClient
@@ -34,7 +35,8 @@ export interface CheckoutVerdict extends Pick<Plan, 'commits' | 'outdated'> {
   readonly held: ReadonlyMap<Address, HeldRemoval>
 }
 
-const HINT = 'pull or merge that commit. To apply this checkout anyway, run `plenum apply --overwrite`'
+const olderHint = (): string =>
+  `pull or merge that commit. To apply this checkout anyway, run ${plenum('apply --overwrite')}`
 
 /** @throws {CommandError | VaultError} */
 export async function checkCheckout(
@@ -64,7 +66,7 @@ export async function checkCheckout(
       const lost = isMissing ? await unintended({ checkout, applied, team: team ?? own, planned }, options) : []
       const text = `this checkout lacks commit ${applied?.id.slice(0, 8)}${head.repository && ` of ${head.repository}`}, which was applied to ${open.environment}`
       if (lost.length > 0 && !overwrite) {
-        for (const { address } of lost) held.set(address, { text, hint: HINT })
+        for (const { address } of lost) held.set(address, { text, hint: olderHint() })
         outdated.push(lost)
         continue
       }
@@ -96,7 +98,7 @@ async function readRecords(
     warn(
       observer,
       'this token may not read which commit was applied last, so an outdated checkout is not detected',
-      "ask the hub's operator to run `plenum apply`",
+      `ask the hub's operator to run ${plenum('apply')}`,
       'apply-left-to-operator',
     )
   return read.flat()

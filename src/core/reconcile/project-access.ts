@@ -24,9 +24,10 @@ import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { isMarkedPolicy, policiesOfRole } from '../apply/read-access.ts'
 import { type Actual, addressOf, type Blocked, type Change, idOf, isEntry, type Plan } from '../plan/index.ts'
 import { warn } from '../runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
 import { projectFolder } from '../../hub/layout.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ProjectAccessOptions extends ExecuteOptions {
   /** The plan is for a health check, so what can wait is left out even if the token could write it. */
@@ -89,7 +90,7 @@ export async function withoutIdleAccess(
       undefined,
       'apply-left-to-operator',
     )
-  const hint = `ask the hub's operator to run \`${commandLineFor('up', open)}\`; without the pipeline's variables, see docs/reference/pipelines.md#add-and-remove-projects`
+  const hint = `ask the hub's operator to run ${plenum('up', open.environment)}; without the pipeline's variables, see docs/reference/pipelines.md#add-and-remove-projects`
   const needed = left.flatMap(({ change: { kind, address }, canWait }) =>
     canWait ? [] : { kind, address, text: "its project's entries need it, and this token may not create it" },
   )

@@ -32,6 +32,7 @@ import { readUnappliedAccess } from './unapplied-access.ts'
 import { allowsAnyId, withdrawAnyId } from '../apply/any-id.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
 import { storedPolicy, withOperatorsProjects } from './project-access.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface PublishOptions extends OperationOptions, StorePlace, Pick<Plan, 'keepsUndeclared'> {
   readonly client: VaultClient
@@ -54,7 +55,7 @@ export async function publishHub(hub: Hub, options: PublishOptions, before: Hub 
   warn(
     options.observer,
     `the user policies and the web UI's catalog were not updated: this checkout would change which projects may use ${abridged(ids, 5)}`,
-    'update your checkout, then run `plenum apply`',
+    `update your checkout, then run ${plenum('apply')}`,
     'apply-older-checkout',
   )
 }
@@ -196,7 +197,7 @@ function leaveToOperator(what: string, observer: Observer): void {
   warn(
     observer,
     `this token is not allowed to write ${what}`,
-    "ask the hub's operator to run `plenum apply`",
+    `ask the hub's operator to run ${plenum('apply')}`,
     'apply-left-to-operator',
   )
 }

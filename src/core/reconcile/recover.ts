@@ -39,6 +39,7 @@ import { type Fields, RevokedValues } from '../replaced/index.ts'
 import { isRecoverable, mayHaveHad } from '../replaced/recoverable.ts'
 import { type KvMount, remove, requireUnchanged, undelete, writeMarks } from '../store/index.ts'
 import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface RecoveryOptions {
   readonly client: VaultClient
@@ -89,7 +90,7 @@ export async function readRecoveries(
 function refusalOf({ fields }: Recovery): Hold['refusal'] {
   return {
     text: `${fields.join(', ')} must be recovered from a deleted version, but this token may not undelete it`,
-    hint: "ask the hub's operator to run `plenum apply`",
+    hint: `ask the hub's operator to run ${plenum('apply')}`,
   }
 }
 
@@ -169,7 +170,7 @@ export async function recoverValues(
   }
   if (revoked.unchecked.has(addressOf(entry.kind, entry.id)))
     throw new CommandError('entry-denied', 'this token cannot check whether the values to recover were revoked', {
-      hint: "ask the hub's operator to run `plenum apply`",
+      hint: `ask the hub's operator to run ${plenum('apply')}`,
     })
   return values
 }

@@ -17,8 +17,9 @@ import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 import { withoutIndexRules } from '../../hub/access/index-rules.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
-const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --project"
+const wholeHub = (): string => `ask the hub's operator to run ${plenum('apply')} once, without --project`
 
 /**
  * Throws if the `teams` setting in plenum.yaml has not been applied to Vault yet. Only an apply of the whole hub moves
@@ -63,7 +64,7 @@ export async function requireSameIsolation(
       warn(
         observer,
         `policy ${name} lets a team read old versions of a shared entry, from before the entry was shared`,
-        WHOLE_HUB,
+        wholeHub(),
         'teams-older-versions',
       )
   }
@@ -78,6 +79,6 @@ export function requireNoInterruption(hub: Hub, plan: Plan): void {
   })
 }
 
-function wholeHubFirst(text: string, hint: string = WHOLE_HUB): CommandError {
+function wholeHubFirst(text: string, hint: string = wholeHub()): CommandError {
   return new CommandError('teams-whole-hub-first', text, { hint })
 }

@@ -1,9 +1,10 @@
 /** The result of `plenum up` as plain data, which the detached process sends to the waiting parent process. */
-import { EXTERNAL_HINT } from '../../hub/index.ts'
+import { externalHintText } from '../../hub/index.ts'
 import { type Drift, type Plan, revertsHint, revertsText } from '../plan/index.ts'
 import type { VerifyReport } from '../verify/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
 import type { IssuedCredentials } from '../credentials/credentials.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface UpReport {
   /** The IDs and names whose values the user entered at a prompt. */
@@ -81,7 +82,10 @@ export function isAllWell({ apply, leftAlone, verify }: UpReport): boolean {
 /** Returns the plan's findings that an apply does not fix. `driftHint` explains how to overwrite drifted entries. */
 export function leftAloneOf(
   { drifted, blocked, missing, restoreHints, addHints }: Plan,
-  { driftHint = DRIFT_HINT, missingHint = EXTERNAL_HINT }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
+  {
+    driftHint = planOrOverwrite(),
+    missingHint = externalHintText(),
+  }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
 ): LeftAlone[] {
   return [
     ...blocked.map(({ address, text, hint }) => ({ address, text, hint })),
@@ -99,8 +103,8 @@ export function leftAloneOf(
   ]
 }
 
-const DRIFT_HINT =
-  'run `plenum plan` to see the differences, or `plenum apply --overwrite` to overwrite the value in Vault'
+const planOrOverwrite = (): string =>
+  `run ${plenum('plan')} to see the differences, or ${plenum('apply --overwrite')} to overwrite the value in Vault`
 
 const DRIFT_LABELS: Readonly<Record<Exclude<Drift['reason'], 'goes-back' | 'removal'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',

@@ -33,6 +33,7 @@ import { connect, tokensFor } from '../runtime/connect.ts'
 import { type Endpoint, openClient } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { NO_ACCOUNT_TOKEN, requireVaultReachable } from './verify-roles.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface VerifyReleaseOptions extends ReleaseOptions {
   readonly kubectl: Kubectl
@@ -146,7 +147,7 @@ async function loginFindings(
         ...own,
         severity: 'error',
         text: `this account can log in as ${role.name} and read that team's entries`,
-        hint: "give each team's role dedicated service accounts. Run `plenum plan` to see whether the role was changed in Vault",
+        hint: `give each team's role dedicated service accounts. Run ${plenum('plan')} to see whether the role was changed in Vault`,
       })
     else if (!['vault-denied', 'vault-bad-request'].includes(refusal.code))
       findings.push({

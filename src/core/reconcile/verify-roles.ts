@@ -8,7 +8,7 @@ import { Elsewhere, type VerifyReport, verifyHub } from '../verify/index.ts'
 import { borrowCredentials } from '../credentials/borrowed-credentials.ts'
 import type { RoleTokens } from '../kubernetes/account-tokens.ts'
 import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
-import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import { readLoginFacts } from './login-facts.ts'
@@ -18,6 +18,7 @@ import { withClient } from '../../vault/with-client.ts'
 import { expiryOf } from '../../vault/kv2-expiry.ts'
 import { warnOfExpiry } from './expiry.ts'
 import { isSessionOnly } from '../runtime/session-only.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 export interface VerificationOptions extends OperationOptions {
   readonly access: HubAccess
@@ -115,8 +116,8 @@ const BROKEN_METHOD = {
 function refusedAccountHint(hub: OpenHub): string {
   const causes = new Set(podLogins(hub.target).map(({ kind }) => BROKEN_METHOD[kind]))
   return [
-    `run \`${commandLineFor('plan', hub)}\` to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
-    `to set up the auth method again for this cluster, run \`${commandLineFor('airflow config helm', hub)} --setup --overwrite --kubectl\``,
+    `run ${plenum('plan', hub.environment)} to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,
+    `to set up the auth method again for this cluster, run \`${commandLine('airflow config helm', hub.environment)} --setup --overwrite --kubectl\``,
   ].join('\n')
 }
 
@@ -141,8 +142,8 @@ export function missingCredentials(hub: OpenHub, role: HubRole, endpoint: Endpoi
   return new Elsewhere(
     `no credentials in ${shown(dirname(files.folder))}`,
     isSessionOnly(hub)
-      ? '`plenum status` shows whether the hosts that have joined can log in'
-      : 'verify this role on the machine where `plenum up` wrote its credentials',
+      ? `${plenum('status')} shows whether the hosts that have joined can log in`
+      : `verify this role on the machine where ${plenum('up')} wrote its credentials`,
   )
 }
 

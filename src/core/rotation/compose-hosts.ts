@@ -7,7 +7,8 @@ import { type DeclaredEntry, fieldsOf, NotEditable, textOf, writtenAt } from '..
 import { readSecret } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { nameOf, type Session } from '../entries/find.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface UnreachableRule {
   readonly entry: DeclaredEntry
@@ -26,7 +27,7 @@ export async function unreachableRules(session: Session): Promise<UnreachableRul
     return {
       entry,
       message: `the maintenance service cannot rotate ${name}, because its host ${visible(host)} is a Compose service`,
-      hint: `run \`${commandLineFor(`rotate ${name}`, session)}\` on Airflow's host, or give the connection an address that the service can reach too`,
+      hint: `run ${plenum(`rotate ${name}`, session.environment)} on Airflow's host, or give the connection an address that the service can reach too`,
     }
   })
   return found.flat()

@@ -27,6 +27,7 @@ import {
   type Change,
 } from './record.ts'
 import { formatValues, parseValues } from './values.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const LEASE_MS = 600_000
 /** The ids of the runs in this process that currently hold a rotation's lock. */
@@ -100,7 +101,7 @@ export class Journal {
   static async requireFinished(session: Session, entry: Named): Promise<void> {
     if ((await Journal.peek(session, entry))?.open)
       throw new CommandError('rotation-unfinished', `the rotation of ${titleOf(entry)} is unfinished`, {
-        hint: `finish it with \`plenum rotate ${nameOf(session, entry)}\`, or add --abandon to cancel it`,
+        hint: `finish it with ${plenum(`rotate ${nameOf(session, entry)}`)}, or add --abandon to cancel it`,
       })
   }
 

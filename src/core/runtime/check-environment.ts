@@ -20,10 +20,11 @@ import {
 import type { Endpoint } from './endpoint.ts'
 import { locationOf, rememberLocation } from './last-location.ts'
 import { type Observer, warn } from './observer.ts'
-import { commandLineFor, type OpenHub } from './open-hub.ts'
+import { type OpenHub } from './open-hub.ts'
 import { isSetUp } from './set-up.ts'
 import { firstOnServer, knownElsewhere, namesAddress, rivalsOf, strayedInto } from './whereabouts.ts'
 import { ignoring } from '../../vault/errors.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Connected extends OpenHub {
   readonly endpoint: Endpoint
@@ -49,7 +50,7 @@ const ENVIRONMENT_RECORD: VaultRecord<Owner> = {
   empty: {},
 }
 
-const ASK_OPERATOR = "ask the hub's operator to run `plenum apply`"
+const askOperator = (): string => `ask the hub's operator to run ${plenum('apply')}`
 const REPLACEABLE = { ...ENVIRONMENT_RECORD, ifDamaged: (): Owner => ({}) }
 
 /** What the check found, for each client that may write. */
@@ -96,7 +97,7 @@ export function requireApplied(session: Connected): void {
   throw new CommandError(
     'environment-not-applied',
     `hub ${declaredName(session.hub)} was never applied to ${describeVault(session)} as environment ${session.environment}`,
-    { hint: `if this is the right Vault, run \`${commandLineFor('apply', session)}\` first` },
+    { hint: `if this is the right Vault, run ${plenum('apply', session.environment)} first` },
   )
 }
 
@@ -116,7 +117,7 @@ export async function recordEnvironment(session: Connected, intent: Intent = 'wr
     })
   if (intent === 'claim') await write()
   else if (!['recorded', 'hidden'].includes(found.get(client) ?? '') && (await unlessDenied(write)) === 'hidden')
-    warn(observer, 'this token is not allowed to record the environment', ASK_OPERATOR, 'apply-left-to-operator')
+    warn(observer, 'this token is not allowed to record the environment', askOperator(), 'apply-left-to-operator')
   found.set(client, 'recorded')
   if (endpoint.kind === 'remote') rememberLocation(session, locationOf(session, endpoint), observer)
 }
@@ -193,7 +194,7 @@ async function warnOfHiddenRecord({ client, observer, signal }: Connected): Prom
   // An expired token is denied everything, and the command's own error explains that better.
   if ((await unlessDenied(() => lookupSelf(client, signal))) === 'hidden') return
   const text = 'this token is not allowed to check which environment the Vault belongs to'
-  warn(observer, text, ASK_OPERATOR, 'apply-left-to-operator')
+  warn(observer, text, askOperator(), 'apply-left-to-operator')
 }
 
 function describeVault({ endpoint: { address, source } }: Connected): string {
@@ -204,7 +205,7 @@ function prefixLine(environment: string): string {
   return `add  prefix: ${environment.toLowerCase().replaceAll(/\W/g, '_')}  under environments.${environment}.vault in plenum.yaml`
 }
 
-const claimCommand = (hub: OpenHub): string => `\`${commandLineFor('apply --claim', hub)}\``
+const claimCommand = (hub: OpenHub): string => plenum('apply --claim', hub.environment)
 
 function mismatch(session: Connected, other: string): CommandError {
   const { hub, environment, endpoint } = session

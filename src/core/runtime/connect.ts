@@ -49,13 +49,13 @@ import {
   type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
-import { REDEPLOY } from '../../hub/formats/heartbeat-format.ts'
+import { redeployHint } from '../../hub/formats/heartbeat-format.ts'
 import { ACCOUNT_TOKEN_VARIABLE, DEPLOYMENT_VARIABLE, jobPlatform } from '../../hub/access/job-account.ts'
 import { refusalFolderOf } from '../../vault/login-guard.ts'
 import { afterCheck, issuedPlatformToken } from '../../vault/token-providers.ts'
 import { type CredentialFiles, type Credentials, readCredentials } from './credential-files.ts'
 import { type Endpoint, openClient } from './endpoint.ts'
-import { commandLineFor, type OpenHub, shown } from './open-hub.ts'
+import { type OpenHub, shown } from './open-hub.ts'
 import { refuseOtherEnvironment, requireOwnServer, type ServerCheck } from './own-server.ts'
 import { envSourceOf, homeOf, type ProcessEnvSource } from './process-env.ts'
 import { isReadable, requireCredentials, roleFiles, platformTokenHint } from './role-files.ts'
@@ -67,6 +67,7 @@ import { servicePaths } from './service/store.ts'
 import { sessionTokens } from './session-tokens.ts'
 import { helperTokens, lastHelperResult } from './token-helper.ts'
 import { isSessionOnly } from './session-only.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** A command that can run unattended and has its own role. */
 export type Job = 'sync' | keyof typeof TIMER
@@ -162,7 +163,7 @@ function vaultLoginTokens(env: ProcessEnvSource, endpoint: Endpoint, hub?: OpenH
   if (hub === undefined)
     throw new CommandError('token-missing', `no Vault token found${why}`, { hint: 'set VAULT_TOKEN' })
   throw new CommandError('token-missing', `not logged in to ${hub.environment}${why}`, {
-    hint: `run \`${commandLineFor('login', hub)}\`${isSessionOnly(hub) ? ' (as an administrator, with --admin)' : ''}, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
+    hint: `run ${plenum('login', hub.environment)}${isSessionOnly(hub) ? ' (as an administrator, with --admin)' : ''}, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
   })
 }
 
@@ -190,9 +191,9 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
   if (tokenFile && mount !== undefined && job !== 'sync') {
     const role = timerRoleName(hub.hub, job)
     const fix = hub.env.get(DEPLOYMENT_VARIABLE)
-      ? REDEPLOY
+      ? redeployHint()
       : 'schedule the job again with `--schedule kubernetes` for this namespace, then apply the manifests'
-    const hint = `the role ${role} was moved, revoked or deleted: ${fix}\nif Airflow's logins also fail, run \`${commandLineFor('verify', hub)} --kubectl\` to check auth/${mount}`
+    const hint = `the role ${role} was moved, revoked or deleted: ${fix}\nif Airflow's logins also fail, run \`${commandLine('verify', hub.environment)} --kubectl\` to check auth/${mount}`
     const isRefusal = ({ code }: VaultError): boolean => code === 'vault-denied' || code === 'vault-bad-request'
     return guarded(hub, endpoint, withHint(platformToken({ mount, role, tokenFile, now: Date.now }), isRefusal, hint))
   }
@@ -301,7 +302,7 @@ function fromFiles(
   hub: OpenHub,
   { folder }: CredentialFiles,
   tokens: TokenProvider,
-  fix = `run \`${commandLineFor('credentials renew', hub)}\``,
+  fix = `run ${plenum('credentials renew', hub.environment)}`,
 ): TokenProvider {
   const isInvalid = ({ errors }: VaultError): boolean => errors.some((text) => /invalid (?:role|secret)/i.test(text))
   return withHint(tokens, isInvalid, `the credentials in ${shown(folder)} no longer work: ${fix}`)
@@ -333,15 +334,15 @@ function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {
   if (credentials === undefined) {
     throw new CommandError('operator-credentials-missing', `no operator credentials in ${files.folder}`, {
       hint: existsSync(hub.config.unsealKey(storeId))
-        ? 'run `plenum down`, then `plenum up` to issue new credentials, or set VAULT_TOKEN'
-        : 'this server belongs to another user: run `plenum login`',
+        ? `run ${plenum('down')}, then ${plenum('up')} to issue new credentials, or set VAULT_TOKEN`
+        : `this server belongs to another user: run ${plenum('login')}`,
     })
   }
   return fromFiles(
     hub,
     files,
     appRoleTokens(credentials),
-    'run `plenum down`, then `plenum up` to issue new credentials',
+    `run ${plenum('down')}, then ${plenum('up')} to issue new credentials`,
   )
 }
 
@@ -362,7 +363,7 @@ function credential(hub: OpenHub, field: string, reference: Reference): Sensitiv
       'environment-auth',
       `${shown(hub.hub.file)}: environments.${hub.environment}.vault.auth.${field}: ${what}`,
       {
-        hint: `${missing.kind === 'env' ? 'set the variable' : "check the file's path and permissions"}, or log in as yourself with \`plenum login\``,
+        hint: `${missing.kind === 'env' ? 'set the variable' : "check the file's path and permissions"}, or log in as yourself with ${plenum('login')}`,
         cause,
       },
     )

@@ -6,7 +6,7 @@
  */
 import { existsSync } from 'node:fs'
 import type { VaultTarget } from '../../hub/index.ts'
-import { REDEPLOY } from '../../hub/formats/heartbeat-format.ts'
+import { redeployHint } from '../../hub/formats/heartbeat-format.ts'
 import { CRON_JOB_VARIABLE, DEPLOYMENT_VARIABLE } from '../../hub/access/job-account.ts'
 import { isLoopbackHost } from '../../base/text/index.ts'
 import {
@@ -21,7 +21,7 @@ import {
 } from '../../vault/index.ts'
 import type { Endpoint } from './endpoint-type.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { commandLineFor, type OpenHub, shown } from './open-hub.ts'
+import { type OpenHub, shown } from './open-hub.ts'
 import { findRunning } from './embedded/running.ts'
 import { readSession } from './saved-session.ts'
 import type { RunningServer } from './embedded/server-file.ts'
@@ -29,6 +29,7 @@ import { findRunningService, serviceNotRunning } from './service/running.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { requireVaultConsent, vaultRequest } from './vault-consent.ts'
 import { mayBeOwnServer, proxySettings } from '../../vault/proxy.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type { Endpoint }
 
@@ -36,8 +37,8 @@ export type { Endpoint }
  * The hint for a denied request on the embedded server. It suggests a restart, because the operator's permissions are
  * updated from plenum.yaml only when the server starts.
  */
-const EMBEDDED_DENIED =
-  "the embedded server needs no token: unset VAULT_TOKEN, or use a token whose policies allow this request\nto refresh the operator's permissions, run `plenum down`, then `plenum up`"
+const embeddedDenied = (): string =>
+  `the embedded server needs no token: unset VAULT_TOKEN, or use a token whose policies allow this request\nto refresh the operator's permissions, run ${plenum('down')}, then ${plenum('up')}`
 
 const JOB_TLS =
   "this CronJob has its own copy of Vault's CA and address. If either has changed, schedule the job again with `--schedule kubernetes` and apply the manifests. Alternatively, update the files on the volume claim plenum-hub"
@@ -122,7 +123,7 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
       ...((declared !== undefined || !mayBeOwnServer(address)) && proxySettings(address, env)),
       ...(env[CRON_JOB_VARIABLE] && { tlsHint: JOB_TLS }),
       ...(env[DEPLOYMENT_VARIABLE] && {
-        tlsHint: `check \`ca_cert\` in plenum.yaml, ${REDEPLOY}`,
+        tlsHint: `check \`ca_cert\` in plenum.yaml, ${redeployHint()}`,
         // The other addresses are for machines outside the cluster, and the monitor would report them as down.
         ...(address === airflowAddress && { otherAddresses: [] }),
       }),
@@ -202,7 +203,7 @@ export function embeddedEndpoint(
 }
 
 export function openClient(endpoint: Endpoint, tokens: TokenProvider): VaultClient {
-  const deniedHint = tokens.deniedHint ?? (endpoint.kind === 'embedded' ? EMBEDDED_DENIED : undefined)
+  const deniedHint = tokens.deniedHint ?? (endpoint.kind === 'embedded' ? embeddedDenied() : undefined)
   return new VaultClient({ ...endpoint.connection, tokens, deniedHint })
 }
 
@@ -223,6 +224,6 @@ export function notRunning(hub: OpenHub): CommandError {
   const { name } = hub.hub
   const whose = hub.environment === hub.stores.first ? name : `${name} for ${hub.environment}`
   return new CommandError('embedded-not-running', `the embedded server of ${whose} is not running`, {
-    hint: `start it with \`${commandLineFor('up', hub)}\` (in another terminal, or with --detach)`,
+    hint: `start it with ${plenum('up', hub.environment)} (in another terminal, or with --detach)`,
   })
 }

@@ -9,12 +9,13 @@ import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { readServiceFields } from '../../vault/service.ts'
 import { declaredSecrets } from '../env-files/declared.ts'
-import { commandLineFor, type OpenHub, shown } from './open-hub.ts'
+import { type OpenHub, shown } from './open-hub.ts'
 import { outsideFolder } from './served.ts'
 import { ENV_HEAD, ENV_LINES, type EnvFormat } from '../env-files/env-text.ts'
 import { variablesOf } from '../env-files/variables.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 import { isReadable } from './role-files.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ExportedFile {
   /** Absolute. */
@@ -77,6 +78,6 @@ export async function describeOutdated(
   ].flat()
   return {
     message: `${shown(path)} lacks the current value of ${names.join(', ')}`,
-    hint: `run \`${commandLineFor(`env ${flags.map(shellQuote).join(' ')}`, session)}\` and restart its reader, or delete the file`,
+    hint: `run ${plenum(`env ${flags.map(shellQuote).join(' ')}`, session.environment)} and restart its reader, or delete the file`,
   }
 }

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export const HUB_FILE = 'plenum.yaml'
 
@@ -50,6 +51,6 @@ function givenHub(path: string): FoundHub {
 
 function noHub(message: string): CommandError {
   return new CommandError('hub-not-found', message, {
-    hint: 'run `plenum init` to create a hub, or `plenum adopt` in an existing Airflow project\nif you already have a hub, change to its folder or pass --hub DIR',
+    hint: `run ${plenum('init')} to create a hub, or ${plenum('adopt')} in an existing Airflow project\nif you already have a hub, change to its folder or pass --hub DIR`,
   })
 }

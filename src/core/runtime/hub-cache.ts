@@ -17,6 +17,7 @@ import {
 import { hubOfPages, type PagedHub, pagesOf, withoutEntries } from '../../hub/pages.ts'
 import { referencesAreClean } from '../../hub/rules/references.ts'
 import { type Input, recordInputs, replayInputs } from './hub-inputs.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 interface Records {
   inputs: readonly Input[]
@@ -35,7 +36,8 @@ export function loadCachedHub(options: LoadOptions, cache: Cache | undefined): H
   if (cache === undefined || typeof text !== 'string' || typeof references === 'object' || projectTexts !== undefined)
     return loadHub(options)
   const name = JSON.stringify([file, environment])
-  const seed = createHash('sha256').update(name).update(text).digest()
+  // The cached warnings suggest commands.
+  const seed = createHash('sha256').update(name).update(commandLine('')).update(text).digest()
   const store: RecordStore = {
     read: (part, key) => cache.read(`${name} ${part}`, key) as Records[typeof part] | undefined,
     write: (part, key, value) => cache.write(`${name} ${part}`, key, value),

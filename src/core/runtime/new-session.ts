@@ -21,6 +21,7 @@ import { type Endpoint, openClient } from './endpoint.ts'
 import type { OpenHub } from './open-hub.ts'
 import { type LoginMethod, type SavedSession, saveSession } from './saved-session.ts'
 import { sessionTimes } from './session-tokens.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface LoginTarget {
   readonly hub: OpenHub
@@ -106,8 +107,8 @@ function refusal({ mount, name }: UserPlace, why: 'wrong' | 'denied'): CommandEr
       ? `cannot log in as ${name}: wrong username or password`
       : `cannot log in as ${name}: the user is locked out, or auth/${mount} is not set up`
   const advice = isAdministrator
-    ? 'to log in under another name, pass --admin NAME; to create the administrator of a new cluster, run `plenum cluster harden --identity FILE`'
-    : `to reset your password, ask the hub's operator to run \`plenum people link ${name}\`. To log in as a cluster administrator, run \`plenum login --admin NAME\``
+    ? `to log in under another name, pass --admin NAME; to create the administrator of a new cluster, run ${plenum('cluster harden --identity FILE')}`
+    : `to reset your password, ask the hub's operator to run ${plenum(`people link ${name}`)}. To log in as a cluster administrator, run ${plenum('login --admin NAME')}`
   return new CommandError(isAdministrator ? 'cluster-sign-in' : 'login-refused', problem, {
     hint: `after five failed attempts, a user is locked out for 15 minutes, even with the correct password\n${advice}`,
   })

@@ -250,11 +250,6 @@ export function embeddedOf({ environments }: Hub): string[] {
   return [...environments].flatMap(([name, { kind }]) => (kind === 'embedded' ? [name] : []))
 }
 
-/** Returns the command line for this environment, such as `plenum up` or `plenum up -e staging`. */
-export function commandLineFor(command: string, { environment }: Pick<OpenHub, 'environment'>): string {
-  return environment === 'dev' ? `plenum ${command}` : `plenum ${command} -e ${environment}`
-}
-
 /** Formats a path for messages. Uses the path relative to the current folder if that is shorter. */
 export function shown(path: string, from: string = process.cwd()): string {
   const short = relative(from, path)

@@ -5,6 +5,7 @@ import { git } from '../../base/system/git.ts'
 import { HUB_FILE, type OpenHub, reopenHub } from './open-hub.ts'
 import { locateStores, createSeparateStore, describeUntrusted } from './store-location.ts'
 import { type Observer, warn } from './observer.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Returns undefined if `folder` has no plenum.yaml. @throws {ProblemsError} */
 export function openCheckout(open: OpenHub, folder: string): OpenHub | undefined {
@@ -30,7 +31,7 @@ export function separateIfGiven(open: OpenHub, file: string | undefined, observe
   warn(
     observer,
     `${describeUntrusted(open.config, location.name)}, so this folder gets a separate store`,
-    `to share that store instead, run \`plenum down\`, delete ${path}, and run \`plenum up --trust\``,
+    `to share that store instead, run ${plenum('down')}, delete ${path}, and run ${plenum('up --trust')}`,
   )
   return reopenHub(open, 'by-project')
 }

@@ -5,12 +5,13 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import { type VaultClient, VaultError } from '../../vault/index.ts'
 import { envFolderOf, serviceEnvFiles } from './compose-links.ts'
 import { type Observer, warn } from './observer.ts'
-import { commandLineFor, type OpenHub, peekHub } from './open-hub.ts'
+import { type OpenHub, peekHub } from './open-hub.ts'
 import { servesContainers } from './served.ts'
 import { listedEnvs, readContainerEnv } from '../env-files/container-env.ts'
 import { describeOutdated, exportsOf, hasExports } from './exported-env.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 import { projectsLeftOut } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const TIMEOUT_MS = 30_000
 
@@ -66,7 +67,7 @@ export async function refreshEnvFiles(before: OpenHub, client: VaultClient, obse
   const hub = peekHub(before.hub, { environment: before.environment, processEnv: before.env.all() })
   if (hub === undefined) return
   const session = { ...before, hub, client, signal: AbortSignal.timeout(TIMEOUT_MS) }
-  const hint = `run \`${commandLineFor('status', before)}\``
+  const hint = `run ${plenum('status', before.environment)}`
   try {
     for (const { text } of await writeContainerEnvs(session, client, session.signal)) warn(observer, text, hint)
     for (const file of exportsOf(session)) {

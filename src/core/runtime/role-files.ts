@@ -8,6 +8,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type HubRole, serviceAccountsOf, shortRoleName } from '../../hub/index.ts'
 import { type CredentialFiles, type Credentials, readCredentials } from './credential-files.ts'
 import { type OpenHub, shown } from './open-hub.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Returns a role's credential files. Returns undefined for the `operator` role on an external Vault, because Plenum
@@ -35,19 +36,19 @@ export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string 
       hint:
         hub.target.kind !== 'remote' && storeId === undefined
           ? 'VAULT_ADDR points to a Vault that does not belong to this environment: unset it, or declare that Vault as an environment'
-          : 'run `plenum up` to issue new credentials',
+          : `run ${plenum('up')} to issue new credentials`,
     },
   )
 }
 
 export function platformTokenHint({ environment, target }: OpenHub, login: NonNullable<HubRole['login']>): string {
   if (login.kind === 'external') {
-    const ask = `run \`plenum verify -e ${environment}\` to ask Airflow`
+    const ask = `run ${plenum('verify', environment)} to ask Airflow`
     return target.airflowLocation === undefined ? `set airflow_location in plenum.yaml, then ${ask}` : ask
   }
   return serviceAccountsOf(login).length > 0
-    ? `run \`plenum verify --kubectl -e ${environment}\` to log in with a token from the cluster`
-    : `run \`plenum verify -e ${environment}\` on a machine that runs Airflow and has the token file`
+    ? `run ${plenum('verify --kubectl', environment)} to log in with a token from the cluster`
+    : `run ${plenum('verify', environment)} on a machine that runs Airflow and has the token file`
 }
 
 export function isReadable(path: string): boolean {

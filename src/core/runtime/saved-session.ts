@@ -18,6 +18,7 @@ import type { OpenHub } from './open-hub.ts'
 import { findServiceStore, serviceRecords } from './service/store.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { readStoredRecord } from '../../base/text/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type User = Pick<OpenHub, 'hub' | 'environment' | 'config' | 'run' | 'target'>
 
@@ -67,7 +68,7 @@ export function readSession(user: User, place: SessionLocation): SavedSession | 
   const { version, token, expiresAt, renewAt, isPrinted } = stored
   if (version !== 1 || typeof token !== 'string' || typeof expiresAt !== 'number')
     throw new CommandError('cluster-sign-in', `${file} is not a valid session file (expected version 1)`, {
-      hint: 'run `plenum login` to replace it, or `plenum logout` to remove it',
+      hint: `run ${plenum('login')} to replace it, or ${plenum('logout')} to remove it`,
     })
   const method = parseMethod(stored['method'])
   const isAdministrators = method === undefined || (method.kind === 'password' && method.mount === ADMINISTRATORS.mount)

@@ -16,6 +16,7 @@ import { credentialFiles, WRITER } from './credential-files.ts'
 import { type RunFolder, runPath } from './run-folder.ts'
 import { findServiceStore } from './service/store.ts'
 import { withSettings } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** What `credentials join --compose` leaves in the host's folder under /etc. */
 export interface JoinedHost {
@@ -153,7 +154,7 @@ export function refusalOfLocalVault({ hub, served, environment, target }: Select
   // A commit from before `airflow.compose` may be checked out.
   const chosen = (served ?? readServed(composeFolder(hub.folder)))?.environment
   if (chosen === undefined || (hub.environments.get(chosen)?.kind ?? 'remote') !== 'remote') return undefined
-  const how = served === undefined ? 'delete .plenum/compose' : `run \`plenum up -e ${environment} --switch\``
+  const how = served === undefined ? 'delete .plenum/compose' : `run ${plenum('up --switch', environment)}`
   const change = served?.host === undefined ? `\nto make the containers read ${environment}, ${how}` : ''
   return new CommandError(
     'folder-environment',

@@ -10,6 +10,7 @@ import { withClient } from '../../vault/with-client.ts'
 import { type Endpoint, openClient } from './endpoint.ts'
 import type { OpenHub } from './open-hub.ts'
 import { NEVER, readSession, type SavedSession, saveSession } from './saved-session.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** How often the token is renewed. The interval is short, so that most of the TTL remains when a command ends. */
 const RENEW_AFTER_MS = 300_000
@@ -73,8 +74,7 @@ export function sessionTokens(hub: OpenHub, endpoint: Endpoint, saved: SavedSess
   }
 
   return {
-    deniedHint:
-      'you do not have permission for this request: run `plenum whoami` to list your roles. Commands that manage the hub need the `operator` role',
+    deniedHint: `you do not have permission for this request: run ${plenum('whoami')} to list your roles. Commands that manage the hub need the \`operator\` role`,
     async token() {
       if (isSuspect || isDue()) await (checking ??= check().finally(() => (checking = undefined)))
       return session.token
@@ -92,7 +92,7 @@ function expired(hub: OpenHub, { expiresAt }: SavedSession, cause: VaultError): 
   const { target } = hub
   const hasOther = target.kind !== 'remote' || target.auth.kind !== 'ambient'
   return new CommandError('login-expired', `your login to ${hub.environment} ${what}`, {
-    hint: `run \`plenum login\`${hasOther ? `, or \`plenum logout\` to use this machine's own credentials` : ''}`,
+    hint: `run ${plenum('login')}${hasOther ? `, or ${plenum('logout')} to use this machine's own credentials` : ''}`,
     cause,
   })
 }

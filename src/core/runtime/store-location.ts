@@ -22,6 +22,7 @@ import { type ConsentRecord, isRecorded, readConsents, recordConsent } from './c
 import type { ConsentRequest } from './consent.ts'
 import { prepareRunFolder, type RunFolder, runPath } from './run-folder.ts'
 import { withSettings } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface StoreOwner {
   readonly hub: Pick<Hub, 'folder' | 'store'>
@@ -118,7 +119,7 @@ export function requireStoreConsent(owner: StoreOwner): void {
   if (location.kind !== 'untrusted') return
   throw new CommandError('store-untrusted', describeUntrusted(owner.config, location.name), {
     hint: [
-      'if this is the same hub (a copy, a second clone or a worktree), run `plenum up` to share the store (pass --trust when not running in a terminal)',
+      `if this is the same hub (a copy, a second clone or a worktree), run ${plenum('up')} to share the store (pass --trust when not running in a terminal)`,
       'for a separate, empty store, change `store` in plenum.yaml',
     ].join('\n'),
   })

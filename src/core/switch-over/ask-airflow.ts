@@ -10,6 +10,7 @@ import { newSeal, type Seal } from '../probe/seal.ts'
 import { type OperationOptions, withStep } from '../runtime/observer.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { type CurrentValue, type Gap, type Today, VALUE_SOURCES, type ValueName } from './compare.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Question {
   readonly key: FingerprintKey
@@ -99,6 +100,6 @@ function backendGap({ backend }: Answered, error: string | undefined): Gap[] {
     error === undefined
       ? `other IDs in Airflow's present ${name}, which cannot be listed`
       : `the values in Airflow's present ${name}, which failed with ${error}`
-  const hint = `if it has values that Vault lacks, copy them with \`plenum import ${backend.isVault ? 'vault --from-address URL --prefix FOLDER' : 'backend'}\``
+  const hint = `if it has values that Vault lacks, copy them with ${plenum(`import ${backend.isVault ? 'vault --from-address URL --prefix FOLDER' : 'backend'}`)}`
   return [{ message, hint, isBlocking: false }]
 }

@@ -34,6 +34,7 @@ import { entriesOfProject } from '../../hub/entry-groups.ts'
 import { addHint } from '../../hub/external.ts'
 import { CHECK } from '../audit-log/record.ts'
 import { isAdmin } from '../../hub/rotation-admins.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * The name of an entry that never exists, used to check that Vault returns 404 for missing entries. On a 403, Airflow's
@@ -312,14 +313,14 @@ const PROBLEMS: Readonly<Record<Check['expected'], ResponseCheck>> = {
     if (answer.kind === 'absent') return undefined
     return {
       text: `${path} exists and lets a team access entries that are not shared with that team`,
-      hint: 'run `plenum apply` for the whole hub to remove it, or to see why it cannot be removed',
+      hint: `run ${plenum('apply')} for the whole hub to remove it, or to see why it cannot be removed`,
     }
   },
   refused: (answer, { method, path, role }) => {
     if (answer.kind === 'denied') return undefined
     return {
       text: `role ${role.name} is unexpectedly allowed to ${method} ${path}`,
-      hint: `the role has more permissions than it needs: run \`plenum plan\` to see what changed in role ${role.name} or its policy`,
+      hint: `the role has more permissions than it needs: run ${plenum('plan')} to see what changed in role ${role.name} or its policy`,
     }
   },
 }

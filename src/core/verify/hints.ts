@@ -1,8 +1,10 @@
 /** Hints for when Airflow or a service cannot read an entry from Vault. */
-import { EXTERNAL_HINT } from '../../hub/index.ts'
+import { externalHintText } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** For a local Vault that lacks several values. */
-export const FILL_HINT = 'run `plenum up`, adding --from PATH if an env file or another checkout has the values'
+export const fillHint = (): string =>
+  `run ${plenum('up')}, adding --from PATH if an env file or another checkout has the values`
 
 /**
  * Returns the hint for a 404. The hint does not list causes such as a broken reference or an unanswered prompt, because
@@ -10,8 +12,8 @@ export const FILL_HINT = 'run `plenum up`, adding --from PATH if an env file or 
  */
 export function missingHint(external: boolean): string {
   return external
-    ? EXTERNAL_HINT
-    : 'the entry is declared but missing from Vault: run `plenum apply` to write it, or to see why it cannot be written'
+    ? externalHintText()
+    : `the entry is declared but missing from Vault: run ${plenum('apply')} to write it, or to see why it cannot be written`
 }
 
 /**
@@ -19,5 +21,5 @@ export function missingHint(external: boolean): string {
  * that change was made outside Plenum, `plenum apply` needs `--overwrite` to undo it.
  */
 export function deniedHint(role: string): string {
-  return `role ${role} or its policy does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum). Access that was revoked stays revoked: \`plenum revoke\` lists it`
+  return `role ${role} or its policy does not match plenum.yaml: run ${plenum('apply')} to fix it (add --overwrite to undo changes made outside Plenum). Access that was revoked stays revoked: ${plenum('revoke')} lists it`
 }

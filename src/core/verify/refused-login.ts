@@ -5,6 +5,7 @@
  */
 import type { PlatformLogin } from '../../hub/index.ts'
 import type { JsonRecord, SecretIdInfo, VaultError } from '../../vault/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The details that Vault returned about an AppRole and its locally stored secret ID. */
 export interface RoleFacts {
@@ -41,11 +42,11 @@ const DAY = 24 * 60 * 60
 export function explainRefusedLogin(
   { code, errors }: Pick<VaultError, 'code' | 'errors'>,
   found: LoginFacts | undefined,
-  newCredentialsHint = 'run `plenum up` to issue new credentials',
+  newCredentialsHint = `run ${plenum('up')} to issue new credentials`,
 ): RefusedLogin | undefined {
   const facts = found?.role
-  if (found?.isBeingRevoked === true) return { text: "the role's revocation is still pending; see `plenum revoke`" }
-  if (facts?.isRevoked === true) return { text: 'the role has been revoked; see `plenum revoke`' }
+  if (found?.isBeingRevoked === true) return { text: `the role's revocation is still pending; see ${plenum('revoke')}` }
+  if (facts?.isRevoked === true) return { text: `the role has been revoked; see ${plenum('revoke')}` }
   if (code === 'vault-denied') return explainDenial(found)
   if (code !== 'vault-bad-request') return undefined
   if (errors.some((text) => text.includes('source address')))
@@ -65,7 +66,7 @@ function explainDenial(found: LoginFacts | undefined): RefusedLogin {
   const isCertain = settings !== undefined && !isSome(settings['token_bound_cidrs'])
   const unlock =
     found?.unlock === undefined
-      ? 'run `plenum verify` to see the unlock command'
+      ? `run ${plenum('verify')} to see the unlock command`
       : `ask a Vault administrator to run \`${found.unlock}\``
   return {
     text: `the role is locked out after too many failed logins, ${isCertain ? 'so all of its secret IDs are rejected' : "or is not allowed to log in from this machine's IP address"}`,

@@ -5,6 +5,7 @@ import { deniedHint, missingHint } from './hints.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 import { table } from '../../base/text/table.ts'
 import type { Paint } from '../../base/text/paint.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type VerifyPaint = Pick<Paint, 'bad' | 'warn' | 'dim'>
 
@@ -166,7 +167,7 @@ function lookupLine(
             outcome.warning,
             external
               ? EXTERNAL_FORM
-              : 'run `plenum apply --overwrite` to rewrite the entry in a format that all provider versions can read',
+              : `run ${plenum('apply --overwrite')} to rewrite the entry in a format that all provider versions can read`,
           )
     case 'missing': {
       const text = `404 on ${request}${outcome.deleted ? ': its newest version is deleted' : ''}`
@@ -181,7 +182,7 @@ function lookupLine(
         `exists in Vault, but Airflow cannot read it: ${outcome.reason}`,
         external
           ? EXTERNAL_FORM
-          : 'Airflow reports this entry as not defined; run `plenum plan` to see the differences, or `plenum apply --overwrite` to rewrite it',
+          : `Airflow reports this entry as not defined; run ${plenum('plan')} to see the differences, or ${plenum('apply --overwrite')} to rewrite it`,
       )
     case 'failed':
       return line('x', outcome.text)

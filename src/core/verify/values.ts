@@ -9,6 +9,7 @@ import { type DeclaredEntry, type Hub, problemsOfData, splitFieldPath, type Valu
 import type { SecretData } from '../../vault/index.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import type { ValueFinding, VerifyReport } from './findings.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export function valueFindings(hub: Hub, entry: DeclaredEntry, data: SecretData): ValueFinding[] {
   const { kind, id, project } = entry
@@ -94,7 +95,7 @@ function unanswered({ kind, id, fields }: DeclaredEntry, data: JsonObject): Valu
       field,
       severity: 'error',
       text: `${visible(field)} is declared as a prompt but has no value`,
-      hint: `set it with \`plenum set ${visible(id)} ${visible(field)}\``,
+      hint: `set it with ${plenum(`set ${visible(id)} ${visible(field)}`)}`,
     }))
 }
 

@@ -33,6 +33,7 @@ import { lookupsOf, makeLookup, type OnRead, outcomeOfError, readAsRole, reading
 import { readThrough, type StandIn, standInFor } from './stand-in.ts'
 import { distinctFindings, isOk, valueFindings } from './values.ts'
 import { addHint, unsetHint } from '../../hub/external.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface VerifyOptions {
   readonly hub: Hub
@@ -218,7 +219,7 @@ function comparedWithOriginals(
     const { hiddenBy } = one.outcome
     const advice =
       hiddenBy === undefined
-        ? "run `plenum apply` to update the team's copy. If the copy was changed outside Plenum, `plenum apply` explains what to do"
+        ? `run ${plenum('apply')} to update the team's copy. If the copy was changed outside Plenum, ${plenum('apply')} explains what to do`
         : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete the original in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
     const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the shared entry: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }

@@ -7,11 +7,12 @@ import type { Dial } from '../../airflow/db/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { openPipe } from '../../base/system/pipe.ts'
 import { isRecorded } from '../runtime/consent-records.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import { chooseComposeContainers } from './compose.ts'
 import { componentOf } from './containers.ts'
 import { locationOf } from './location.ts'
 import { probeRequest } from './probe-consent.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 /**
  * The official images of PostgreSQL, MySQL and MariaDB have bash. It connects by name, because PostgreSQL's image asks
@@ -42,7 +43,7 @@ export async function findDatabaseRelay(open: OpenHub, host: string, signal: Abo
   const request = probeRequest(open, location)
   if (!(await (open.consent?.obtain(request) ?? isRecorded(open.config, request))))
     throw new CommandError('rotation-provider', `no consent to run ${request.target}`, {
-      hint: `if you trust this folder, run \`${commandLineFor('rotate --check', open)} --trust\``,
+      hint: `if you trust this folder, run \`${commandLine('rotate --check', open.environment)} --trust\``,
     })
   return ({ path, port }) =>
     openPipe(docker.program, ['exec', '--interactive', database.id, 'bash', '-c', RELAY, path, `${port}`], docker)

@@ -4,7 +4,7 @@ import type { KubernetesLocation } from '../../hub/index.ts'
 import { type Kubectl, openKubectl } from '../kubernetes/kubectl.ts'
 import { isRecorded } from '../runtime/consent-records.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
 import { findCommandWorkloads } from './command.ts'
 import { findComposeWorkloads } from './compose.ts'
 import { blocked, repositoryRoot } from './launcher.ts'
@@ -13,6 +13,7 @@ import { interpreterOf, locationOf } from './location.ts'
 import { findPodWorkloads } from './pods.ts'
 import { probeRequest } from './probe-consent.ts'
 import type { FoundWorkloads } from './workload.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 export { locationOf }
 
@@ -32,7 +33,7 @@ export async function findWorkloads(open: OpenHub, options: FindOptions): Promis
     return blocked(
       'no-location',
       'plenum.yaml does not say where Airflow runs',
-      `set environments.${open.environment}.airflow_location, or deploy the DAG that \`${commandLineFor('airflow dag', open)}\` prints`,
+      `set environments.${open.environment}.airflow_location, or deploy the DAG that ${plenum('airflow dag', open.environment)} prints`,
     )
   const { home, compose, kubernetes = {}, command } = location
   const python = location.python === undefined ? undefined : interpreterOf(open, location.python)
@@ -47,7 +48,7 @@ export async function findWorkloads(open: OpenHub, options: FindOptions): Promis
     return blocked(
       'no-consent',
       `no consent to run ${request.target}`,
-      `if you trust this folder, run \`${commandLineFor('verify', open)} --trust\``,
+      `if you trust this folder, run \`${commandLine('verify', open.environment)} --trust\``,
     )
   if (python !== undefined) return findLocalWorkloads(open, python, home)
   if (command !== undefined) return findCommandWorkloads(open, command)

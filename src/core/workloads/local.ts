@@ -6,7 +6,7 @@ import { resolve } from 'node:path'
 import { isExecutable, realPath } from '../../base/system/programs.ts'
 import { withoutLogins } from '../../vault/login-variables.ts'
 import { isInCheckout } from '../docker/project.ts'
-import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { launchEnv } from './launch-env.ts'
 import { blocked, launchedWorkload } from './launcher.ts'
 import { type AirflowProcess, canListProcesses, listAirflowProcesses } from './local-processes.ts'
@@ -14,6 +14,7 @@ import { type LocalSettings, localSettings } from './local-settings.ts'
 import { ownerOf } from './owner.ts'
 import { isOfOtherEnvironment, isOfOwner, teamOf } from './role-folders.ts'
 import type { FoundWorkloads, Obstacle, Workload } from './workload.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 const HINT = 'specify a Python interpreter that has Airflow installed'
 
@@ -48,7 +49,7 @@ export async function findLocalWorkloads(
         cause: 'no-access',
         workload: `process ${pid}`,
         message: `cannot read the settings of Airflow's process ${pid}`,
-        hint: 'restart it with SPT_NOENV=1, or with `plenum run`',
+        hint: `restart it with SPT_NOENV=1, or with ${plenum('run')}`,
       }),
     )
   return { workloads, obstacles: running.length === 0 && unknown.length > 0 ? unknown : [...obstacles, ...unknown] }
@@ -110,6 +111,6 @@ function fromShell(open: OpenHub, python: string, ownHome: string | undefined): 
   return blocked(
     'not-running',
     `${why}, and this shell has no Airflow settings for ${open.environment}`,
-    `${advice} settings for the check, as in \`${commandLineFor('run', open)} -- ${commandLineFor('verify', open)}\``,
+    `${advice} settings for the check, as in \`${commandLine('run', open.environment)} -- ${commandLine('verify', open.environment)}\``,
   )
 }

@@ -15,6 +15,7 @@ import { type PodWorkload, podWorkload, requestObstacle } from './pod-exec.ts'
 import { taskPodWorkload } from './task-pod.ts'
 import { readTaskPods } from './task-pod-template.ts'
 import type { FoundWorkloads, Obstacle, Workload } from './workload.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface PodOptions extends ReleaseOptions {
   /** Leaves out the other teams' pods. */
@@ -136,7 +137,7 @@ async function taskPods(search: Search, workload: AirflowWorkload, scheduler: Wo
   return projects.map((project, index): Candidate => {
     const template = answer.pods[index]
     const name = project === undefined ? 'task pod' : `task pod of team ${project}`
-    const hint = 'deploy the DAG that `plenum airflow dag` prints'
+    const hint = `deploy the DAG that ${plenum('airflow dag')} prints`
     if (!template) return { cause: 'no-location', message: `the task policy defines no ${name}`, hint }
     // The pod is created with the user's permissions, so the scheduler must not be free to choose the namespace.
     const { namespace } = template.reveal().metadata

@@ -19,6 +19,7 @@ import { readGranted } from './granted.ts'
 import { type LastReview, readLastReview, recordReview } from './last-review.ts'
 import { isoSecond } from '../../base/text/time.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ReviewOptions extends EntryOptions, PreviewOptions {
   /** Unix milliseconds. Default: 90 days ago. */
@@ -114,7 +115,7 @@ export async function requireRecentReview(open: OpenHub, options: EntryOptions):
   const last = await inSession(open, options, 'look', ({ client, hub }) => readLastReview(client, hub))
   if (last !== undefined && last.dueAt >= Date.now()) return last
   const text = last ? `an access review was due at ${isoSecond(last.dueAt)}` : 'access has never been reviewed'
-  throw new CommandError('access-review-due', text, { hint: 'run `plenum access review`' })
+  throw new CommandError('access-review-due', text, { hint: `run ${plenum('access review')}` })
 }
 
 function whyNeeded(hub: Hub, policy: string): string | undefined {

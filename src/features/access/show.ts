@@ -11,6 +11,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readGranted } from './granted.ts'
 import { readLastReview } from './last-review.ts'
 import { isoSecond } from '../../base/text/time.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface AccessShown {
   readonly holders: readonly {
@@ -53,7 +54,7 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
       warn(
         observer,
         `an access review was due at ${isoSecond(last.dueAt)}`,
-        'run `plenum access review`',
+        `run ${plenum('access review')}`,
         'access-review-due',
       )
     return { holders, unseen: granted.unseen }
@@ -66,6 +67,6 @@ function unknownName(unseen: readonly string[]): CommandError {
       ? 'the hub has no entry, role, person or group with this name'
       : 'no entry, role, person or group with this name is visible to this token'
   return new CommandError('access-name-unknown', text, {
-    hint: 'run `plenum access` to list who has access, or `plenum list` to list the entries',
+    hint: `run ${plenum('access')} to list who has access, or ${plenum('list')} to list the entries`,
   })
 }

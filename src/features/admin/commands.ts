@@ -10,6 +10,7 @@ import { accessOf, namePrefix, operatorName, parseRoleLocation } from '../../hub
 import { backupNotice } from './backup-notice.ts'
 import { type AdminSetup, rulesOf } from './setup.ts'
 import { requireUnusedFolders } from './shared-folders.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Returns the setup script, which is safe to rerun if interrupted.
@@ -29,8 +30,7 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
   const policies = ofKind(written, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
   const seen = new Map(ofKind(stored, 'policy').map((one) => [idOf(one.address), rulesOf(one)]))
   const gone = ofKind(deleted, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
-  const again =
-    'Nothing was changed: this hub is already set up. Ask its operator to run `plenum admin` with their token.'
+  const again = `Nothing was changed: this hub is already set up. Ask its operator to run ${plenum('admin')} with their token.`
   // The `operator` policy allows issuing credentials for the roles of scheduled jobs, by name. So the script must check
   // that no other hub has roles with those names.
   const timers = timerRoles(open).flatMap(({ name, policy }) =>

@@ -5,7 +5,7 @@
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { rolePath } from '../../core/admin/shell.ts'
-import { ASK_ADMINISTRATOR, needsAdministrator, type OptionalPart, settingsOfPart } from '../../core/admin/state.ts'
+import { askAdministrator, needsAdministrator, type OptionalPart, settingsOfPart } from '../../core/admin/state.ts'
 import {
   type ActualSettings,
   type Address,
@@ -19,6 +19,7 @@ import {
 import { planHub, type PlanHubOptions } from '../../core/reconcile/plan-and-apply.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { accessOf, hasDenial, isConfined, namePrefix, parseRoleLocation, withLeftovers } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface AdminOptions extends Omit<PlanHubOptions, 'project'> {
   /** Skips contacting Vault, and assumes that nothing is set up for the hub yet. Default: false. */
@@ -43,7 +44,7 @@ export interface AdminSetup {
 export async function planAdminSetup(open: OpenHub, options: AdminOptions): Promise<AdminSetup> {
   if (!isConfined(open.target))
     throw usageError(
-      `environment ${open.environment} does not need \`plenum admin\`, because it does not set \`confined: true\`. \`plenum apply\` writes the policies and roles itself`,
+      `environment ${open.environment} does not need ${plenum('admin')}, because it does not set \`confined: true\`. ${plenum('apply')} writes the policies and roles itself`,
       open.target.kind !== 'remote'
         ? 'use -e to select an environment that uses your own Vault'
         : `set environments.${open.environment}.vault.confined to true in plenum.yaml`,
@@ -51,8 +52,7 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
   if (options.offline === true) return firstSetup(open, options.adding ?? [])
   const plan = await planHub(open, options).catch((cause: unknown) => {
     if (!(cause instanceof CommandError) || cause.code !== 'token-missing') throw cause
-    const hint =
-      'run `plenum admin --offline` to print the initial setup; to print later changes, use a token with the `operator` role'
+    const hint = `run ${plenum('admin --offline')} to print the initial setup; to print later changes, use a token with the \`operator\` role`
     throw new CommandError('token-missing', cause.message, { hint, cause })
   })
   const drifted = plan.drifted.find(needsAdministrator)
@@ -68,7 +68,7 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
         hint: 'ask its owner to rename it, or pass --overwrite if it belongs to this hub',
       },
     )
-  const blocked = plan.blocked.find((one) => needsAdministrator(one) && one.hint !== ASK_ADMINISTRATOR)
+  const blocked = plan.blocked.find((one) => needsAdministrator(one) && one.hint !== askAdministrator())
   if (blocked !== undefined) throw new CommandError('plan-blocked', blocked.text, { hint: blocked.hint })
   return setupOf(open, plan)
 }

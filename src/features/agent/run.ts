@@ -22,6 +22,7 @@ import { AGENT_FILE, type AgentFile, parseAgentFile } from '../../core/credentia
 import { ResponseCache, type ResponseCacheEvent } from './model/cache.ts'
 import { handleAgentRequest } from './model/requests.ts'
 import { openUpstream } from './model/upstream.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface AgentStartOptions extends HubOptions, AgentListenOptions {
   /** The name of one of the hub's credential folders. Default: `airflow`. */
@@ -140,7 +141,7 @@ function readAgentFile(folder: string): AgentFile {
   const path = join(folder, AGENT_FILE)
   if (!existsSync(path))
     throw new CommandError('agent-folder', `${path} does not exist or is not readable by this user`, {
-      hint: 'check --role or --credentials; `plenum up` writes this file if the environment sets `agent: { outage: 24h }`',
+      hint: `check --role or --credentials; ${plenum('up')} writes this file if the environment sets \`agent: { outage: 24h }\``,
     })
   const file = parseAgentFile(readIn(folder, AGENT_FILE))
   if (file !== undefined) return file
@@ -148,7 +149,7 @@ function readAgentFile(folder: string): AgentFile {
     'agent-folder',
     `${path} is damaged, or has a format that this version of Plenum does not support`,
     {
-      hint: 'run `plenum up` to regenerate it',
+      hint: `run ${plenum('up')} to regenerate it`,
     },
   )
 }

@@ -11,6 +11,7 @@ import { type Observer, type OperationOptions, warn } from '../../core/runtime/o
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readSecretVersions, type VaultClient, VaultError } from '../../vault/index.ts'
 import { ignoring } from '../../vault/errors.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Declared extends NonNullable<Backup['declared']> {
   /**
@@ -54,7 +55,7 @@ export function warnIfIncomplete(observer: Observer, name: string, declared: Dec
     kind: 'warning',
     code: 'backup-incomplete',
     text: `${name} is missing ${missing} of ${total} declared entries${ids === undefined ? '' : `: ${abridged(ids, 8)}`}`,
-    hint: 'run `plenum backup list` to look for a backup with the missing entries, or `plenum status` to see how to add them',
+    hint: `run ${plenum('backup list')} to look for a backup with the missing entries, or ${plenum('status')} to see how to add them`,
     isUrgent: true,
   })
 }

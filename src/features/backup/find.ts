@@ -27,6 +27,7 @@ import {
   readEncrypted,
 } from '../../core/backups/stored.ts'
 import { declaredName } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface BackupPlaceOptions extends OperationOptions, S3Encryption {
   /** A folder, or `s3://BUCKET/FOLDER`. */
@@ -182,7 +183,7 @@ async function narrowToOneCluster(
   const own = all.filter(({ origin }) => origin === running.value)
   const noun = originNoun(all[0])
   const several = `${placeOf(hub, options).address} contains backups of ${clusters} ${noun}s`
-  const hint = `specify the backup by name; \`plenum backup list\` shows which ${noun} each belongs to`
+  const hint = `specify the backup by name; ${plenum('backup list')} shows which ${noun} each belongs to`
   const ambiguity =
     'unknown' in running
       ? `the running ${noun} could not be identified: ${running.unknown}`
@@ -190,7 +191,7 @@ async function narrowToOneCluster(
   if (ambiguity !== undefined && (purpose === 'restore' || own.length === 0))
     throw new CommandError('backup-ambiguous', `${several}, and ${ambiguity}`, {
       hint: [
-        `specify the backup: run \`plenum backup ${purpose} NAME\` with the same options. The newest backups of each ${noun}:`,
+        `specify the backup: run ${plenum(`backup ${purpose} NAME`)} with the same options. The newest backups of each ${noun}:`,
         ...choicesOf(all, running.value),
       ].join('\n'),
     })

@@ -27,7 +27,7 @@ import { writeLocalRecord } from '../../core/health/local-record.ts'
 import { sharePendingRestore } from '../../core/health/restored.ts'
 import { mergeRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { withVaultAsIs } from './running-vault.ts'
 import { revokedNames } from '../revoke/index.ts'
@@ -38,6 +38,7 @@ import { coverageOf } from './model/coverage.ts'
 import type { AfterRestore, RestoreBackupOptions, ShutOut } from './restore-options.ts'
 import { revocationReplaySteps } from './replay-revocation.ts'
 import { recordEnvironment } from '../../core/runtime/check-environment.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Outcome = Pick<AfterRestore, 'shutOut' | 'rotated' | 'unfinished'>
 
@@ -79,7 +80,7 @@ export async function finishRestore(
     )
       warn(
         observer,
-        'the restored Vault does not recognise values that were written after the backup and then revoked, so `plenum apply` will accept them again',
+        `the restored Vault does not recognise values that were written after the backup and then revoked, so ${plenum('apply')} will accept them again`,
         'make sure that no .env file or pipeline still contains a revoked value',
       )
     const names = rotatedNames(session, restore)
@@ -102,7 +103,7 @@ export async function finishRestore(
       warn(
         observer,
         `the restored data still belongs to environment ${visible(backup.environment)}`,
-        `log in, then run \`${commandLineFor('apply --claim', hub)}\`; you can decline the plan that follows`,
+        `log in, then run ${plenum('apply --claim', hub.environment)}; you can decline the plan that follows`,
         'environment-mismatch',
       )
     if (outcome.shutOut.some(({ state }) => state === 'open'))

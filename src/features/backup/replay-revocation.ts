@@ -17,6 +17,7 @@ import { destroySecretId, listSecretIds, readRole, readSecretVersions } from '..
 import { groupRemoval } from '../../core/people/group.ts'
 import { personRemoval } from '../people/index.ts'
 import { revocationSteps } from '../revoke/index.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Returns the steps that repeat a revocation or removal. The list is empty if the target does not exist in the restored
@@ -57,7 +58,7 @@ async function entryRemoval(session: Session, name: string): Promise<AccessStep[
   if (entry === undefined || !isLive(entry.stored)) return []
   await requireChangeable(session, entry)
   const copies = await storedCopies(session, entry)
-  const undo = `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`
+  const undo = commandLine(`restore ${nameOf(session, entry)} ${versionOf(entry)}`)
   const take = async (): Promise<void> => {
     for (const step of copySteps(session, { ...entry, copies }, { kind: 'delete' })) await step()
     await writeSteps(session, entry, { kind: 'delete' }).save()
@@ -93,7 +94,7 @@ async function retirement(session: Session, role: string, accessor: string): Pro
       warn(
         session.observer,
         `role ${role.slice(namePrefix(hub).length)} cannot log in, because it has no secret ID left: the restore removed all secret IDs issued after the backup`,
-        "issue a new secret ID with `plenum up` (`plenum cluster harden` on a cluster), copy it to the role's clients, and restart them. A host that had joined needs a new invitation instead",
+        `issue a new secret ID with ${plenum('up')} (${plenum('cluster harden')} on a cluster), copy it to the role's clients, and restart them. A host that had joined needs a new invitation instead`,
         'credentials-ending',
       )
   }

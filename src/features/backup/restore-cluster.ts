@@ -38,10 +38,11 @@ import { sealKeyIdOf } from '../../core/backups/archive.ts'
 import { sealKeyFile } from '../../core/cluster/description.ts'
 import { describeNeighbours } from '../../hub/index.ts'
 import { checkVault } from '../../core/runtime/with-vault.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const OLD_CREDENTIALS = 'key shares, passwords and credentials are now as they were when the backup was taken'
-const RESUMED_RESTORE_NOTE =
-  'this run resumed an interrupted restore: if `plenum cluster status` shows a node that does not catch up, restart all nodes'
+const resumedRestoreNote = (): string =>
+  `this run resumed an interrupted restore: if ${plenum('cluster status')} shows a node that does not catch up, restart all nodes`
 
 export async function isInitialised(hub: OpenHub, options: RestoreBackupOptions): Promise<boolean> {
   return (await readNodeStates(await findCluster(hub, options))).some(({ state }) => state !== 'uninitialised')
@@ -88,7 +89,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   }
   writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
   dropFirstKeys(hub)
-  return { outcome: 'restored', name, notes: begun === undefined ? notes : [...notes, RESUMED_RESTORE_NOTE] }
+  return { outcome: 'restored', name, notes: begun === undefined ? notes : [...notes, resumedRestoreNote()] }
 }
 
 /** A snapshot contains every environment in the Vault, but the revocation log covers only this one. */
@@ -148,7 +149,7 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
     'backup-foreign',
     `${backup.name} needs the seal key with ID ${id}, but the nodes use ID ${seal.keyId}; nothing was changed`,
     {
-      hint: `copy the backup's seal key to ${shown(path)}/${file}, and set "keyId": "${id}" and "keyFile": "${file}" in that folder's cluster.json. Then run \`plenum cluster config\`, restart the nodes with their new files, and restore again`,
+      hint: `copy the backup's seal key to ${shown(path)}/${file}, and set "keyId": "${id}" and "keyFile": "${file}" in that folder's cluster.json. Then run ${plenum('cluster config')}, restart the nodes with their new files, and restore again`,
     },
   )
 }

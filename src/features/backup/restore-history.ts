@@ -31,6 +31,7 @@ import { withScratch } from './scratch.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { versionsToWrite } from './model/history.ts'
 import { undeclaredWarning } from '../../core/entries/summary.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Version {
   readonly version: number
@@ -175,8 +176,8 @@ function notesOn(session: Session, entry: Entry, old: Entry, saved: readonly Ver
   const deleted = (old.stored?.versions ?? []).filter(({ version }) => !saved.some((one) => one.version === version))
   const notes = deleted.map(({ version }) => `skipped version ${version}, which is marked as deleted in the backup`)
   if (entry.declared?.external !== true)
-    notes.push('no files were changed: run `plenum plan` to see whether the entry still matches plenum.yaml')
+    notes.push(`no files were changed: run ${plenum('plan')} to see whether the entry still matches plenum.yaml`)
   if (isLive(entry.stored))
-    notes.push(`to undo this, run \`plenum restore ${nameOf(session, entry)} ${versionOf(entry)}\``)
+    notes.push(`to undo this, run ${plenum(`restore ${nameOf(session, entry)} ${versionOf(entry)}`)}`)
   return notes
 }

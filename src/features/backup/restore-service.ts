@@ -10,7 +10,7 @@ import type { Session } from '../../core/entries/find.ts'
 import { machineTokens } from '../../core/runtime/connect.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { rebuildService } from '../../core/runtime/service/create.ts'
 import { newSealKey } from '../../core/runtime/service/login.ts'
 import { findServiceLoss, requireOwnStore } from '../../core/runtime/service/problems.ts'
@@ -28,6 +28,7 @@ import type { Replaced, RestoreRun } from './restore-options.ts'
 import { withScratchService } from './scratch-service.ts'
 import { requireKeyFile, withScratchStore } from './scratch-store.ts'
 import { serviceKeyOf } from './service-key.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** A backup that a temporary server has opened. */
 interface Opened {
@@ -77,7 +78,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     },
   )
   writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
-  const next = `credentials that are not in the backup no longer work; run \`${commandLineFor('up', hub)}\` to replace them, then restart Airflow's containers`
+  const next = `credentials that are not in the backup no longer work; run ${plenum('up', hub.environment)} to replace them, then restart Airflow's containers`
   return { outcome: 'restored', name, before: hasData ? aside : undefined, digests, notes: [...notes, next] }
 }
 

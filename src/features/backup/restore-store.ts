@@ -7,7 +7,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
 import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { commandLineFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { prepareHome, requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { addressAt, readPort, rememberPort } from '../../core/runtime/embedded/ports.ts'
 import { findRunning } from '../../core/runtime/embedded/running.ts'
@@ -20,6 +20,7 @@ import type { Fetched } from './find.ts'
 import type { Replaced, RestoreRun } from './restore-options.ts'
 import { requireKeyFile, withScratchStore } from './scratch-store.ts'
 import { BackupError } from '../../core/backups/errors.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function isInitialised({ run }: OpenHub): Promise<boolean> {
   return existsSync(run.vault)
@@ -71,10 +72,10 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
     digests,
     notes: [
       port === undefined
-        ? `run \`${commandLineFor('up', hub)}\` to serve the restored store; the backup does not record the server's port, so add --port to keep using the same port`
-        : `run \`${commandLineFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
-      `credentials that are not in the backup no longer work; run \`${commandLineFor('up', hub)}\` or \`${commandLineFor('credentials renew', hub)}\` to replace them`,
-      'if your airflow.cfg is git-ignored and had to be recreated, it lacks the Vault settings from `plenum adopt`: run `plenum adopt --yes` to add them again',
+        ? `run ${plenum('up', hub.environment)} to serve the restored store; the backup does not record the server's port, so add --port to keep using the same port`
+        : `run ${plenum('up', hub.environment)} to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
+      `credentials that are not in the backup no longer work; run ${plenum('up', hub.environment)} or ${plenum('credentials renew', hub.environment)} to replace them`,
+      `if your airflow.cfg is git-ignored and had to be recreated, it lacks the Vault settings from ${plenum('adopt')}: run ${plenum('adopt --yes')} to add them again`,
     ],
   }
 }
@@ -82,7 +83,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
 async function requireStopped(hub: OpenHub): Promise<void> {
   if ((await findRunning(hub.run)) === undefined) return
   throw new CommandError('backup-target-in-use', `the embedded server of environment ${hub.environment} is running`, {
-    hint: `stop it with \`${commandLineFor('down', hub)}\`, or pass --entry ID to restore one entry while it runs`,
+    hint: `stop it with ${plenum('down', hub.environment)}, or pass --entry ID to restore one entry while it runs`,
   })
 }
 

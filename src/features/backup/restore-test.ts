@@ -22,6 +22,7 @@ import { BackupError } from '../../core/backups/errors.ts'
 import type { Destination } from '../../core/backups/destination.ts'
 import { stateWrittenAt } from '../../core/backups/state.ts'
 import { type Backup, writeDescription } from '../../core/backups/stored.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const FAULTS_SHOWN = 10
 
@@ -57,7 +58,7 @@ async function testStored(
       'backup-foreign',
       `${name} is a backup of the embedded store, so it cannot be compared with the service`,
       {
-        hint: `to check that it opens, run \`plenum backup restore ${name} --overwrite --dry-run\` with the same options`,
+        hint: `to check that it opens, run ${plenum(`backup restore ${name} --overwrite --dry-run`)} with the same options`,
       },
     )
   return asBackup(hub, options, async (session) => {

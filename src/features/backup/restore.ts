@@ -13,11 +13,14 @@ import { warnIfIncomplete } from './declared.ts'
 import { findBackup, openBackup } from './find.ts'
 import type { BackupRestored, Replaced, RestoreBackupOptions, RestoreRun } from './restore-options.ts'
 import { requireExistingStore } from './running-vault.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
-const NEXT = 'next, run `plenum login --admin`, `plenum cluster renew` and `plenum verify`, then take a new backup'
-const NEXT_WITH_PODS = 'next, run `plenum monitor manifests` and apply its folder, then run `plenum verify`'
-const NEXT_WITH_HOSTS =
-  "next, run `plenum login --admin NAME`, and repeat `plenum monitor invite --host NAME` for each new host. If the CA is new, repeat `plenum credentials invite` for Airflow's hosts too"
+const nextHint = (): string =>
+  `next, run ${plenum('login --admin')}, ${plenum('cluster renew')} and ${plenum('verify')}, then take a new backup`
+const nextWithPods = (): string =>
+  `next, run ${plenum('monitor manifests')} and apply its folder, then run ${plenum('verify')}`
+const nextWithHosts = (): string =>
+  `next, run ${plenum('login --admin NAME')}, and repeat ${plenum('monitor invite --host NAME')} for each new host. If the CA is new, repeat ${plenum('credentials invite')} for Airflow's hosts too`
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
   if (options.entry === undefined) requireUnix('restoring a backup')
@@ -30,7 +33,7 @@ export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions)
   const isReady = after.unfinished === null && options.entry === undefined
   if (isReady && usesService(hub)) await (await import('./restore-service.ts')).serveRestored(hub, options)
   const { maintenance } = hub.target
-  const next = maintenance === undefined ? NEXT : maintenance.kubernetes ? NEXT_WITH_PODS : NEXT_WITH_HOSTS
+  const next = maintenance === undefined ? nextHint() : maintenance.kubernetes ? nextWithPods() : nextWithHosts()
   return { ...done, ...after, notes: isReady && !usesLocalVault(hub) ? [...done.notes, next] : done.notes }
 }
 

@@ -5,7 +5,7 @@ import { BackupError, reasonOf } from '../../core/backups/errors.ts'
 import { type BackupState, readBackupState } from '../../core/backups/state.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../core/runtime/open-hub.ts'
 import { requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { checkServiceStore } from '../../core/runtime/service/problems.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
@@ -13,6 +13,7 @@ import { usesEmbedded, usesService, type VaultWork, withVault, usesLocalVault } 
 import { sealStatus } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { openNode } from '../../core/cluster/nodes.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The result of a query. If the query failed, `unknown` contains the reason. */
 export type VaultQueryResult<T> = { readonly value: T } | { readonly value?: undefined; readonly unknown: string }
@@ -52,7 +53,7 @@ export function requireExistingStore(hub: OpenHub): void {
   if (usesEmbedded(hub)) requireStoreConsent(hub)
   throw noLocalStore(
     hub,
-    `restore the whole backup first: \`${commandLineFor('backup restore', hub)}\`, without --entry`,
+    `restore the whole backup first: ${plenum('backup restore', hub.environment)}, without --entry`,
   )
 }
 

@@ -14,7 +14,7 @@ import type { Session } from '../../core/entries/find.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { localVaultOf } from '../../core/runtime/local-vault.ts'
-import { commandLineFor, embeddedOf, type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
+import { embeddedOf, type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
 import { readPort } from '../../core/runtime/embedded/ports.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { usesEmbedded, usesLocalVault } from '../../core/runtime/with-vault.ts'
@@ -36,10 +36,11 @@ import { misdated, nextSequence } from '../../core/backups/order.ts'
 import { addToStoredLog, logFileOf, readLocalLog } from '../../core/backups/revocation-log.ts'
 import { readVaultLog } from '../../core/backups/vault-log.ts'
 import type { BackupState } from '../../core/backups/state.ts'
-import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
+import { hasUnfinishedRestore, unfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { isRestoreTestDue, backupsToRemove } from './model/retention.ts'
 import { type Backup, backupName, fileOf, removeStored, store } from '../../core/backups/stored.ts'
 import { fingerprintOf } from '../../core/backups/snapshot-seal.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
   /** The keys to encrypt for: `age1…` recipients, or files of public age or PGP keys. */
@@ -131,7 +132,7 @@ async function withNewBackup<T>(
   if (lacksLocalStore(hub))
     throw noLocalStore(
       hub,
-      `select another environment with -e, or run \`${commandLineFor('up', hub)}\` to create the store`,
+      `select another environment with -e, or run ${plenum('up', hub.environment)} to create the store`,
     )
   // Check for an unfinished restore before logging in, because a restored Vault may reject the current credentials.
   const isRestoringHere = hasUnfinishedRestore(hub)
@@ -178,7 +179,7 @@ function leftOutOf(hub: OpenHub, { origin }: Backup): Pick<BackupTaken, 'notIncl
 }
 
 function warnOfRestore({ observer }: BackupOptions): void {
-  const { message, hint, code } = UNFINISHED_RESTORE
+  const { message, hint, code } = unfinishedRestore()
   warn(
     observer,
     message,
@@ -211,7 +212,7 @@ export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'reci
   if (recipient.length === 0)
     throw usageError(
       'missing --recipient: backups are always encrypted, so a public key is required',
-      'if you have no key yet, take the first backup with `plenum backup --to LOCATION --new-key ~/backup.key`',
+      `if you have no key yet, take the first backup with ${plenum('backup --to LOCATION --new-key ~/backup.key')}`,
     )
   const recipients = (await Promise.all(recipient.map(readRecipients))).flat()
   kindOf(recipients)
@@ -332,7 +333,9 @@ async function runDueRestoreTest(
   } catch (error) {
     if (!isUntestable(error)) throw error
     const hint =
-      error instanceof CommandError ? error.hint : `run \`plenum backup prove --from ${place.address} --identity FILE\``
+      error instanceof CommandError
+        ? error.hint
+        : `run ${plenum(`backup prove --from ${place.address} --identity FILE`)}`
     warn(keys.observer, `the backup is stored but untested: ${error.message}`, hint, 'backup-unproven')
     return saved.backup
   }

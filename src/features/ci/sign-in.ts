@@ -24,6 +24,7 @@ import type { HostVault } from '../../core/hosts/login-file.ts'
 import { readRunnerLogin } from '../../core/hosts/runner.ts'
 import { hostConnection } from '../../core/hosts/session.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface JobOptions extends OperationOptions {
   /** Default: the whole hub. */
@@ -80,8 +81,7 @@ function pinned(endpoint: Endpoint, vault: HostVault | undefined): Endpoint {
 }
 
 function fromVariables({ env }: OpenHub): Credentials {
-  const hint =
-    "set it in the pipeline's CI environment, or set neither variable and connect your own runner with `plenum credentials invite ci`"
+  const hint = `set it in the pipeline's CI environment, or set neither variable and connect your own runner with ${plenum('credentials invite ci')}`
   const read = (name: string) => jobVariable(env, name, hint).trim()
   const [role, secret] = APPROLE_VARIABLES
   return { roleId: read(role), secretId: sensitive(read(secret)) }
@@ -103,7 +103,7 @@ async function withIdentity(
       'pipeline-setup',
       `environment ${hub.environment} has no pipeline for ${project ?? 'the whole hub'}`,
       {
-        hint: 'run `plenum ci github` or `plenum ci gitlab` to declare one',
+        hint: `run ${plenum('ci github')} or ${plenum('ci gitlab')} to declare one`,
       },
     )
   const { system, repository, branch, mount = system } = pipeline
@@ -117,7 +117,7 @@ async function withIdentity(
     const mismatches = claimMismatches(jwt, boundClaims(hub.hub, pipeline, job), cause.message)
     const text = [`Vault rejected this job's login as ${role}: ${cause.message}`, ...mismatches].join('; ')
     throw new CommandError('pipeline-refused', text, {
-      hint: `this role accepts only jobs from ${admitted} ${repository}; to create or update the role, run \`plenum apply\` with an \`operator\` token\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
+      hint: `this role accepts only jobs from ${admitted} ${repository}; to create or update the role, run ${plenum('apply')} with an \`operator\` token\nVault compares claims exactly: check the letter case of \`repository\` and \`branch\` in plenum.yaml`,
       cause,
     })
   }

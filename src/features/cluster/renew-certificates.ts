@@ -28,6 +28,7 @@ import { waitUntil } from '../../base/system/wait-until.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 import { proxyOf } from '../../vault/proxy.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 /** OpenBao checks for new certificate files every 30 s. */
 const TIMEOUT_MS = 60_000
@@ -104,7 +105,7 @@ async function renewNode(
       problems.push({
         code,
         message,
-        hint: `run \`plenum cluster export ${name} | ssh root@${hostOf(address)} plenum server install --from - --yes\`, after which the node renews its certificate itself; or pass --deploy with a command that copies it`,
+        hint: `run \`${commandLine(`cluster export ${name}`)} | ssh root@${hostOf(address)} plenum server install --from - --yes\`, after which the node renews its certificate itself; or pass --deploy with a command that copies it`,
       })
       return
     }

@@ -20,6 +20,7 @@ import { pendingProblem, readPending } from '../../core/credentials/pending-revo
 import { writeClientFiles } from '../../core/credentials/client-file.ts'
 import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
 import { clientFiles, isPluginRole, undeliveredFiles } from './undelivered.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
   /**
@@ -44,14 +45,14 @@ export interface RenewedCredentials extends Retirement {
   readonly denied: readonly string[]
 }
 
-const AS_OPERATOR = 'use a token with the `operator` role, or run `plenum login --admin` first'
+const asOperator = (): string => `use a token with the \`operator\` role, or run ${plenum('login --admin')} first`
 
 function manualRenewalHint({ target, run, environment }: OpenHub): string {
-  if (target.kind === 'embedded') return 'run `plenum down`, then `plenum up` to issue new credentials'
-  if (target.kind === 'service') return 'unset VAULT_TOKEN, run `plenum logout`, then run `plenum up`'
+  if (target.kind === 'embedded') return `run ${plenum('down')}, then ${plenum('up')} to issue new credentials`
+  if (target.kind === 'service') return `unset VAULT_TOKEN, run ${plenum('logout')}, then run ${plenum('up')}`
   return readCredentials(run.credentials(environment, TIMER.renew)) === undefined
-    ? AS_OPERATOR
-    : 'run `plenum login --admin`, then `plenum cluster harden`. This renews all credentials and gives the scheduled renewal job access to any new roles'
+    ? asOperator()
+    : `run ${plenum('login --admin')}, then ${plenum('cluster harden')}. This renews all credentials and gives the scheduled renewal job access to any new roles`
 }
 
 /** @throws {CommandError | VaultError} */
@@ -86,7 +87,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           continue
         }
         if (info === undefined && (await isRoleRevoked(client, name, signal))) {
-          const hint = 'run `plenum revoke` to see when the revocation can be lifted'
+          const hint = `run ${plenum('revoke')} to see when the revocation can be lifted`
           deny(
             `cannot issue new credentials for role ${role}, because the role is revoked`,
             hint,
@@ -108,7 +109,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
             issueOne({ name }, files, { client, hub, endpoint, clusterId, now, signal, preview }, info?.accessor),
           ))
         if (fresh === 'hidden') {
-          const hint = credential.state === 'valid' ? AS_OPERATOR : manualRenewalHint(hub)
+          const hint = credential.state === 'valid' ? asOperator() : manualRenewalHint(hub)
           deny(`this token is not allowed to renew the credentials in ${shown(folder)}`, hint)
           continue
         }

@@ -12,6 +12,7 @@ import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../.
 import { withVault } from '../../core/runtime/with-vault.ts'
 import type { CredentialOptions } from '../../core/credentials/holdings.ts'
 import { lockoutRisk } from '../../core/credentials/locked-roles.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Selects secret IDs. A secret ID must match every field that is set. */
 export interface SecretIdChoice {
@@ -58,7 +59,7 @@ export async function retireSecretIds(
       // Do not echo the input, because the user may have passed the secret ID itself.
       if (chosen.length === 0 || isComplete === false)
         throw new CommandError('credentials-unknown', 'no matching secret ID found; nothing was changed', {
-          hint: 'run `plenum credentials` to list the secret IDs that have not been revoked; add --json to see every accessor',
+          hint: `run ${plenum('credentials')} to list the secret IDs that have not been revoked; add --json to see every accessor`,
         })
       const says = await describeRetirement(at, chosen, secretIds, options.auditLog)
       const risk = await lockoutRisk(

@@ -34,6 +34,7 @@ import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
 import { describeLastUse, readUses, type Uses } from '../../core/credentials/uses.ts'
 import { isoMinute } from '../../base/text/time.ts'
 import { undeliveredFiles } from './undelivered.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface EvidenceOptions extends CredentialOptions, PreviewOptions {
   /** The PIDs to search for Airflow processes. Default: all processes on this machine. */
@@ -128,7 +129,7 @@ export function retireCredentials(
               'credentials-ending',
               `the credential files of role ${role} do not contain a new, working secret ID`,
               {
-                hint: 'run `plenum credentials renew` first, and restart the clients that read those files',
+                hint: `run ${plenum('credentials renew')} first, and restart the clients that read those files`,
               },
             )
           uses ??= await readUses(hub, options)
@@ -181,7 +182,7 @@ async function warnOfOthers(
       warn(
         observer,
         `another secret ID of role ${role} still works, issued ${isoMinute(createdAt)} by ${describeIssuer(issuerIn(metadata))}`,
-        `if it is no longer needed, run \`plenum credentials retire --accessor ${accessor}\``,
+        `if it is no longer needed, run ${plenum(`credentials retire --accessor ${accessor}`)}`,
         'credentials-remaining',
       )
 }

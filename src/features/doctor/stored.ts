@@ -13,6 +13,7 @@ import { listPlainSecrets, listSecrets, readPlainSecret, readSecret, type VaultC
 import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { ambientTokens } from '../../core/runtime/connect.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const MAX_CONCURRENT_READS = 8
 
@@ -21,7 +22,7 @@ export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.
   const folders = [...new Map(named.map((folder) => [prefixOf(folder), folder])).values()]
   if (folders.length === 0)
     throw new CommandError('doctor-not-asked', 'no project file specifies which Vault folders Airflow reads', {
-      hint: 'omit --address; if the project has a plenum.yaml, run `plenum verify` to check Vault',
+      hint: `omit --address; if the project has a plenum.yaml, run ${plenum('verify')} to check Vault`,
     })
   const endpoint = await endpointAt(address, '--address', env)
   const client = openClient(endpoint, ambientTokens(env, endpoint))

@@ -44,6 +44,7 @@ import { recordAdded } from '../../core/entries/shapes.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
 import type { Shape } from '../../hub/hub.ts'
 import { served } from './serve-added.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 export interface NewEntry {
   readonly kind: Kind
@@ -116,10 +117,10 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
             session,
             edits,
             (other) =>
-              `the entry will be missing in environment ${other} until you run \`plenum add ${kind} ${id} -e ${other}\``,
+              `the entry will be missing in environment ${other} until you run ${plenum(`add ${kind} ${id}`, other)}`,
           ),
         ],
-        undo: `plenum remove ${nameOf(session, entry)}`,
+        undo: commandLine(`remove ${nameOf(session, entry)}`),
         save,
         finish: () => [() => mark(firstMarks(session, entry)), ...copySteps(session, entry, how)],
       },

@@ -23,6 +23,7 @@ import { isNewShape, recordShape, shapeOfFields } from '../../core/entries/shape
 import { readSummaryRecord } from '../../hub/connection-summary.ts'
 import type { DeclaredEntry, Shape } from '../../hub/hub.ts'
 import { warn } from '../../core/runtime/observer.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface DeclarationReview {
   readonly entries: readonly { readonly kind: Kind; readonly id: string; readonly project: string }[]
@@ -118,7 +119,7 @@ export async function declareIn(
     throw new CommandError(
       'entry-decided-elsewhere',
       `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is outside the folders of project ${misplaced.project}`,
-      { hint: 'choose the project that owns this path, or run `plenum apply` first' },
+      { hint: `choose the project that owns this path, or run ${plenum('apply')} first` },
     )
   const notes = policyNotes(session, edits)
   const updated: DeclaredEntry[] = []

@@ -10,6 +10,7 @@ import { containersOf, envVarsOf } from '../../hub/env-vars.ts'
 import { accessOf, AUTH_MOUNT, centralReader, isReader, shortRoleName } from '../../hub/index.ts'
 import { reopenHub } from '../../core/runtime/open-hub.ts'
 import { readRole } from '../../vault/index.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 export async function deliverySteps(session: Session, variable: NamedEnvVar): Promise<string[]> {
   const { environment, target, client } = session
@@ -21,11 +22,11 @@ export async function deliverySteps(session: Session, variable: NamedEnvVar): Pr
   })
   if (commands === 'hidden' || commands.length === 0)
     return [
-      `Airflow learns the new name from \`plenum up -e ${environment}\`, or from a new invitation if its host has joined`,
+      `Airflow learns the new name from ${plenum('up', environment)}, or from a new invitation if its host has joined`,
     ]
   return [
     `to deliver ${variable.name}, run:`,
-    ...[`plenum apply -e ${environment}`, ...commands].map((one) => `  ${one}`),
+    ...[commandLine('apply', environment), ...commands].map((one) => `  ${one}`),
   ]
 }
 

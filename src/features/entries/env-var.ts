@@ -35,6 +35,7 @@ import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, saveDeclaration } from './saved-declarations.ts'
 import { served } from './serve-added.ts'
 import { envVarName } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface NewEnvVar extends Pick<WrittenEnvVar, 'as' | 'to' | 'setting'> {
   /** `[env:][PROJECT/]NAME` */
@@ -63,7 +64,7 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   const { entry, content } = await readHolder(session, variable)
   if (listed !== undefined && (content?.fields.has(variable.field) === true || Object.keys(how).length > 0))
     throw new CommandError('entry-exists', `environment variable ${name} already exists`, {
-      hint: `to change its value, ${setHint(hub, listed)}. For who gets it and how, edit \`to\`, \`as\` or \`setting\` in plenum.yaml and run \`plenum up\``,
+      hint: `to change its value, ${setHint(hub, listed)}. For who gets it and how, edit \`to\`, \`as\` or \`setting\` in plenum.yaml and run ${plenum('up')}`,
     })
   if (content === undefined && entry.kind === 'connection') throw entryMissingError(session, entry)
   const value = typeof asked.value === 'function' ? await asked.value(`value of ${name}`, true) : asked.value
@@ -92,7 +93,7 @@ export async function withDelivery(
 
 function notesOnNew({ hub, environment }: Session, name: string): string[] {
   return [...hub.environments.keys()].flatMap((other) =>
-    other === environment ? [] : `${other} needs its own value: run \`plenum set ${name} -e ${other}\``,
+    other === environment ? [] : `${other} needs its own value: run ${plenum(`set ${name}`, other)}`,
   )
 }
 
@@ -108,7 +109,7 @@ export function requireUsableName(open: OpenHub, name: string): void {
   if (same !== undefined)
     throw usageError(
       `Airflow reads ${titleOf(same)} from Vault instead of ${name}`,
-      `run \`plenum set ${nameOf(open, same)} ${same.kind === 'connection' ? 'uri' : 'value'}\``,
+      `run ${plenum(`set ${nameOf(open, same)} ${same.kind === 'connection' ? 'uri' : 'value'}`)}`,
     )
 }
 

@@ -11,7 +11,7 @@ import { envVarNamed, listNewEnvVars, unlistEnvVar } from '../../core/entries/en
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
-import { commandLineFor, shown } from '../../core/runtime/open-hub.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
 import { envSecretChooser, hasEnvSecretName } from '../../hub/env-secret.ts'
 import { listEnvVars } from '../../hub/env-var-name.ts'
@@ -21,6 +21,7 @@ import type { WrittenEnvVar } from '../../hub/schema/env-vars-schema.ts'
 import { savedEnvVar } from './env-var.ts'
 import { saveDeclaration } from './saved-declarations.ts'
 import { serveAdded } from './serve-added.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Holder = DeclarationRequest['entries'][number]
 
@@ -42,7 +43,7 @@ export async function followEnvVars(
     const [unfinished] = isServed ? await serveAdded(session) : []
     if (unfinished !== undefined) throw new CommandError('entry-unfinished', unfinished)
   }
-  const first = isServed ? '' : `run \`${commandLineFor('up', session)}\` or invite a joined host again, and `
+  const first = isServed ? '' : `run ${plenum('up', session.environment)} or invite a joined host again, and `
   return { files: edits.paths.map((path) => shown(path)), notes: [`then ${first}restart Airflow`] }
 }
 

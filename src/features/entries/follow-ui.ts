@@ -22,6 +22,7 @@ import { pathsOfNew } from './add.ts'
 import { declareIn } from './declare.ts'
 import { followEnvVars } from './follow-env-vars.ts'
 import { hasSavedDeclaration, removeIn } from './remove.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Owned = Entry & { readonly project: string }
 
@@ -76,7 +77,7 @@ async function undeclare(first: Session, entries: readonly Owned[], isDryRun: bo
   for (const entry of entries.filter(({ declared, stored }) => declared !== undefined && stored !== undefined)) {
     if (!isPlainExternal(session, entry)) {
       notes.add(
-        `${titleOf(entry)} is still declared, because its declaration has other settings besides \`external: true\`; run \`plenum remove\` to remove it`,
+        `${titleOf(entry)} is still declared, because its declaration has other settings besides \`external: true\`; run ${plenum('remove')} to remove it`,
       )
       continue
     }

@@ -8,7 +8,7 @@ import { type EntryOptions, inSession } from '../../core/entries/find.ts'
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { type EntrySummary, summaryOf } from '../../core/entries/summary.ts'
 import { warnOfExpiry } from '../../core/reconcile/expiry.ts'
-import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
+import { inOwnProjects, notCoveredHint } from '../../core/entries/refusals.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { firstWrite } from '../../core/entries/writers.ts'
@@ -47,7 +47,7 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
       warn(
         options.observer,
         `some entries are not listed because your role cannot access their paths: ${abridged(unseen.map(titleOf), 3)}`,
-        NOT_COVERED_HINT,
+        notCoveredHint(),
         'entry-denied',
       )
     warnOfExpiry(options.observer, hub.hub, new Map(entries.map(({ path, stored }) => [path, expiresAt(stored)])))

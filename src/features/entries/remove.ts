@@ -39,6 +39,7 @@ import { COMMENT_KINDS } from '../../hub/edit/entry-comment.ts'
 import { entryCommentAt, setEntryComment } from '../../hub/edit/yaml-edit.ts'
 import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, savedDeclarationPath, saveDeclaration } from './saved-declarations.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions): Promise<EntryChanged> {
@@ -69,8 +70,8 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   const branch = written[0] && (await isPrivateStore(session)) ? otherBranchWith(session, written[0]) : undefined
   const elsewhere = (other: string): string =>
     declared?.external === true
-      ? `if the entry also exists in environment ${other}, it remains there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
-      : `the next \`plenum apply -e ${other}\` will also delete the entry in that environment`
+      ? `if the entry also exists in environment ${other}, it remains there until you run ${plenum(`remove ${nameOf(session, entry)}`, other)}`
+      : `the next ${plenum('apply', other)} will also delete the entry in that environment`
   return propose(
     session,
     {
@@ -93,7 +94,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
         ...twinsNotRemoved(session, entry),
         ...forOtherEnvironments(session, edits, elsewhere),
       ],
-      undo: stored === undefined ? null : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
+      undo: stored === undefined ? null : commandLine(`restore ${nameOf(session, entry)} ${versionOf(entry)}`),
       save() {
         deleteSavedDeclaration(session, declared)
         for (const place of places) saveDeclaration(session, entry, place.before, place)
@@ -130,7 +131,7 @@ export function undelete(
         envVar: variable.name,
         afterwards: restartNotes(session, declared, [variable.field], 'added'),
       }),
-      undo: `plenum remove ${variable?.name ?? nameOf(session, entry)}`,
+      undo: commandLine(`remove ${variable?.name ?? nameOf(session, entry)}`),
       save: writeSteps(session, entry, { kind: 'undelete' }).save,
       finish: () => [
         ...copySteps(session, entry, { kind: 'undelete' }),
@@ -154,7 +155,7 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
   if (project === undefined)
     return needsDeclaration(hub, entry)
       ? [
-          "the entry's project no longer exists: declare the restored entry in another project, or the next `plenum apply` will delete it again",
+          `the entry's project no longer exists: declare the restored entry in another project, or the next ${plenum('apply')} will delete it again`,
         ]
       : []
   const kept = savedDeclarationsOf(session, { ...entry, project })

@@ -14,6 +14,7 @@ import { renameKey, setValue, splitFieldPath, writtenAt } from '../../hub/index.
 import { requireUsableName, withDelivery } from './env-var.ts'
 import { served } from './serve-added.ts'
 import { envVarName } from '../../hub/pages.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export async function renameEnvVar(
@@ -28,7 +29,7 @@ export async function renameEnvVar(
       session,
       variable,
       (id) =>
-        `run \`plenum rename ${id} NEW_ID\` to rename that entry, or change the name under env_vars in plenum.yaml`,
+        `run ${plenum(`rename ${id} NEW_ID`)} to rename that entry, or change the name under env_vars in plenum.yaml`,
     )
   requireUsableName(session, newName)
   await requireChangeable(session, entry)
@@ -55,10 +56,10 @@ export async function renameEnvVar(
       edits,
       fields: [],
       notes: [
-        `in every environment, code that reads ${name} will no longer get it: \`plenum uses ${name}\` lists the DAGs`,
+        `in every environment, code that reads ${name} will no longer get it: ${plenum(`uses ${name}`)} lists the DAGs`,
       ],
       afterwards: restartNotes(after, { ...renamed.entry, envVars: [renamed] }, [renamed.field], 'added'),
-      undo: `plenum rename ${envVarName(after.hub, renamed)} ${name}`,
+      undo: commandLine(`rename ${envVarName(after.hub, renamed)} ${name}`),
       save: async () => versionOf(entry),
       finish: () => [],
     },

@@ -9,6 +9,7 @@ import { readSecretVersions, type SecretData, readVersions } from '../../vault/i
 import type { History } from '../../core/store/index.ts'
 import { requireFreePath } from './add.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Target {
   readonly target: Entry
@@ -69,7 +70,7 @@ async function changedSince(session: Session, entry: Entry, target: Entry, { ver
   const present = versions.map((old) => found.findLast(({ data }) => isSameData(data, old))?.version ?? 0)
   if (present.at(-1) !== 0) return { target, present, newer: found.at(-1)?.data }
   throw new CommandError('entry-exists', `${titleOf(target)} was changed, and lacks the value of ${titleOf(entry)}`, {
-    hint: `give it that value with \`plenum edit ${nameOf(session, target)}\`, then rename again. Its own value stays in its history`,
+    hint: `give it that value with ${plenum(`edit ${nameOf(session, target)}`)}, then rename again. Its own value stays in its history`,
   })
 }
 

@@ -60,6 +60,7 @@ import { renameEnvVar } from './rename-env-var.ts'
 import { type Target, targetOf } from './rename-target.ts'
 import { RENAMING_TO, isCopy } from '../../hub/formats/marks.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -117,10 +118,10 @@ export function renameEntry(
             session,
             edits,
             (other) =>
-              `in environment ${other}, run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply -e ${other}\`; applying alone does not move values to the new id`,
+              `in environment ${other}, run ${plenum(`rename ${nameOf(hub, entry)} ${target.id}`, other)} before the next ${plenum('apply', other)}; applying alone does not move values to the new id`,
           ),
         ],
-        undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
+        undo: commandLine(`rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`),
         announce: () => pointTo(session, entry, target.id),
         save: () => copyHistory(session, entry, target, { ...history, present }, losses),
         finish: (version) => [

@@ -22,6 +22,7 @@ import { undelete as undeleteStored } from '../../core/store/index.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { served } from './serve-added.ts'
 import { envVarName } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface EntryRestored extends EntryChanged {
   /**
@@ -52,7 +53,7 @@ export function restoreEntry(
       warn(
         session.observer,
         `the rotation of ${titleOf(entry)} is unfinished`,
-        `to keep the restored value, run \`plenum rotate ${nameOf(session, entry)} --abandon\``,
+        `to keep the restored value, run ${plenum(`rotate ${nameOf(session, entry)} --abandon`)}`,
       )
     const [login] = await checkRotatedEntries(session, { names: [`${entry.kind}:${entry.id}`] })
     return login === undefined ? restored : { ...restored, login }
@@ -88,7 +89,7 @@ async function restoreVersion(
     const value = fieldsOf(entry, old.data).get(variable.field)
     if (value === undefined)
       throw new CommandError('entry-version', `${variable.name} had no value in version ${version}`, {
-        hint: `run \`plenum history ${envVarName(hub, variable)}\` to list its versions`,
+        hint: `run ${plenum(`history ${envVarName(hub, variable)}`)} to list its versions`,
       })
     const listing = { action: 'restore', edits, notes: [] } as const
     const change = { entry, content, variable, listing, changes: new Map([[variable.field, value]]) }
@@ -126,6 +127,6 @@ function makeReadable(session: Session, entry: Entry, version: number, options: 
 
 function noVersion(session: Session, entry: Entry, version: number): CommandError {
   return new CommandError('entry-version', `Vault has no version ${version} of ${titleOf(entry)}`, {
-    hint: `run \`plenum history ${nameOf(session, entry)}\` to list the available versions`,
+    hint: `run ${plenum(`history ${nameOf(session, entry)}`)} to list the available versions`,
   })
 }

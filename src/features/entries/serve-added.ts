@@ -14,7 +14,7 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import { outdateApplied } from '../../core/runtime/last-applied.ts'
-import { commandLineFor, reopenHub } from '../../core/runtime/open-hub.ts'
+import { reopenHub } from '../../core/runtime/open-hub.ts'
 import { keepOnDemand } from '../../core/runtime/embedded/on-demand.ts'
 import { withdrawVariables, writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
 import { accessOf, HubReferenceError } from '../../hub/index.ts'
@@ -23,6 +23,7 @@ import { roleFiles } from '../../core/runtime/role-files.ts'
 import { hasServiceSettings } from '../../core/credentials/service-settings.ts'
 import { KINDS } from '../../core/entries/entry.ts'
 import { silent, warn } from '../../core/runtime/observer.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Applies the roles and policies, but no entry. Writes the credential files, unless that would let a clone's Airflow
@@ -35,7 +36,7 @@ export async function served(session: Session, changed: EntryChanged): Promise<E
 
 /** Returns what could not be done. */
 export async function serveAdded(session: Session): Promise<string[]> {
-  const finish = `run \`${commandLineFor('up', session)}\` to finish`
+  const finish = `run ${plenum('up', session.environment)} to finish`
   try {
     return (await grantAccess(session)).map((address) => `${address} was not applied: ${finish}`)
   } catch (error) {
@@ -95,7 +96,7 @@ async function grantAccess(session: Session): Promise<string[]> {
     warn(
       observer,
       'Airflow cannot start yet, because other entries have no value on this machine',
-      `run \`${commandLineFor('up', hub)}\``,
+      `run ${plenum('up', hub.environment)}`,
     )
   else await writeReaderCredentials(hub, access, session)
   return applied?.notDone.map(({ address }) => address) ?? []

@@ -17,6 +17,7 @@ import { typeOf } from '../../core/entries/secrecy.ts'
 import { entriesWithId } from '../../hub/pages.ts'
 import { addEnvVarIn, removeEnvVar } from './env-var.ts'
 import { fieldOfLabel, noField } from './show.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface FieldValue {
   /** The project of an environment variable. */
@@ -51,7 +52,7 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     if ((isEnvVar && options.field !== undefined) || (named === undefined && name.includes('=')))
       throw usageError(
         'a value cannot be passed as an argument, where the shell history and other users would see it',
-        'run `plenum set NAME` and type the value, or pipe it to `plenum set NAME --yes`',
+        `run ${plenum('set NAME')} and type the value, or pipe it to ${plenum('set NAME --yes')}`,
       )
     if (named === undefined && isEnvVar && value !== null) return addEnvVarIn(session, { name: given, value }, options)
     if (named === undefined) throw await unknownEntryError(session, given)

@@ -16,6 +16,7 @@ import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import { withEnvVarSummaries } from './env-var-summary.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ShownEntry extends EntrySummary {
   /** Set if the name was an environment variable's. `fields` and `envVars` are then limited to it. */
@@ -43,7 +44,7 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
       warn(
         session.observer,
         visible(`${field} in Vault differs from ${source}`),
-        'run `plenum plan` to see what an apply would change',
+        `run ${plenum('plan')} to see what an apply would change`,
       )
     const writerOf = await readWriters(session, [traceOfNewest(entry.stored)])
     const isPrivate = !entry.declared && (await isPrivateStore(session))

@@ -28,6 +28,7 @@ import {
 } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { type RoleReader, standInReader } from './as-airflow.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface LookupStep {
   readonly step: string
@@ -203,7 +204,7 @@ async function traceReads(
     case 'lost': {
       const text = visible(outcome.reason)
       if (kind === 'env') return end(whyAbsent(session, asked), { step, status: 'failed', text })
-      const mend = `fix it with \`plenum edit ${nameOf(session, { kind, id })}\``
+      const mend = `fix it with ${plenum(`edit ${nameOf(session, { kind, id })}`)}`
       return end(fails(`the entry exists in Vault, but ${text}`, mend), { step, status: 'failed', text })
     }
     case 'failed':
@@ -235,11 +236,11 @@ async function differenceFromOriginal(
   if (original.kind === 'missing')
     return {
       text: `role ${role.name} reads a leftover copy, because ${entry.path} is missing`,
-      hint: 'run `plenum verify` to see how to restore the entry',
+      hint: `run ${plenum('verify')} to see how to restore the entry`,
     }
   const fields = original.kind === 'resolved' ? differingFields(original.digests, digests) : []
   const text = `role ${role.name} reads a value for ${fields.join(', ')} that differs from the shared entry`
-  return fields.length === 0 ? undefined : { text, hint: "run `plenum apply` to update the team's copy" }
+  return fields.length === 0 ? undefined : { text, hint: `run ${plenum('apply')} to update the team's copy` }
 }
 
 function whyHidden(session: Session, asked: LookupRequest): Verdict {
@@ -249,7 +250,7 @@ function whyHidden(session: Session, asked: LookupRequest): Verdict {
   return {
     outcome: 'unknown',
     reason: 'your token cannot access all the paths that Airflow checks',
-    mend: `ask someone with the \`operator\` role to check the entry, or run \`plenum add ${kind} ${id}\` if it does not exist yet`,
+    mend: `ask someone with the \`operator\` role to check the entry, or run ${plenum(`add ${kind} ${id}`)} if it does not exist yet`,
   }
 }
 
@@ -272,14 +273,14 @@ function whyAbsent(session: Session, { kind, id, entry, near, role, isKindGiven,
   if (entry === undefined && !isKindGiven && isEnvVarLike(id))
     return fails(
       'the hub has no such environment variable, connection or variable',
-      `run \`plenum set ${id}\` for an environment variable, or \`plenum add variable ${id}\` for Airflow's Variable.get`,
+      `run ${plenum(`set ${id}`)} for an environment variable, or ${plenum(`add variable ${id}`)} for Airflow's Variable.get`,
     )
   if (entry === undefined && !isKindGiven)
     return fails(
       'the hub has no such connection or variable',
-      `run \`plenum add connection ${id}\` or \`plenum add variable ${id}\``,
+      `run ${plenum(`add connection ${id}`)} or ${plenum(`add variable ${id}`)}`,
     )
-  if (entry === undefined) return fails(`the hub has no such ${kind}`, `run \`plenum add ${kind} ${id}\` to add it`)
+  if (entry === undefined) return fails(`the hub has no such ${kind}`, `run ${plenum(`add ${kind} ${id}`)} to add it`)
   if (!isLive(entry.stored)) {
     const { message, hint } = entryMissingError(session, entry)
     return fails(message, hint)
@@ -287,17 +288,17 @@ function whyAbsent(session: Session, { kind, id, entry, near, role, isKindGiven,
   if (entry.declared === undefined)
     return fails(
       `the entry is stored at ${entry.path}, but Airflow (role ${role.name}) does not search that path`,
-      'declare the entry as external in a project, then run `plenum apply`',
+      `declare the entry as external in a project, then run ${plenum('apply')}`,
     )
   if (isMeantFor(role.purpose, entry.declared))
     return fails(
       'the entry is shared, but the copy that other projects read is missing from Vault',
-      'run `plenum apply` to write the copy',
+      `run ${plenum('apply')} to write the copy`,
     )
   const sharing = 'project' in role.purpose ? `share_with: [${role.purpose.project}]` : 'shared: true'
   return fails(
     `the entry belongs to project ${entry.project}, which does not share it`,
-    `add \`${sharing}\` to the entry's declaration, then run \`plenum apply\``,
+    `add \`${sharing}\` to the entry's declaration, then run ${plenum('apply')}`,
   )
 }
 

@@ -6,6 +6,7 @@ import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { ENV_PREFIX, listEnvVars } from '../../hub/env-var-name.ts'
 import { ENV_NAME } from '../../hub/schema/schema.ts'
 import type { Verdict } from './why-trace.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Returns undefined if nothing suggests that the name is an environment variable. */
 export function explainUnlisted(open: OpenHub, given: string): (Verdict & { id: string }) | undefined {
@@ -18,7 +19,7 @@ export function explainUnlisted(open: OpenHub, given: string): (Verdict & { id: 
   }
   const renamed = listEnvVars(open.hub.entries).find(({ field, entry }) => entry.kind === 'secret' && field === id)
   if (renamed === undefined && id === given) return undefined
-  const mend = renamed ? `its value is now called ${renamed.name}` : `run \`plenum set ${given}\``
+  const mend = renamed ? `its value is now called ${renamed.name}` : `run ${plenum(`set ${given}`)}`
   return { id, outcome: 'unknown', reason: 'plenum.yaml does not list it under env_vars', mend }
 }
 
@@ -27,12 +28,12 @@ function howToMove({ hub, target }: OpenHub, name: string, file: string): string
     [...fields.values()].some((one) => one.kind === 'env' && one.name === name),
   )
   if (user !== undefined)
-    return `plenum.yaml takes a value of ${user.kind} ${user.id} from it: run \`plenum show ${shellQuote(user.id)}\``
+    return `plenum.yaml takes a value of ${user.kind} ${user.id} from it: run ${plenum(`show ${shellQuote(user.id)}`)}`
   if (isReservedName(name)) return 'leave it there: the name is reserved, so env_vars cannot list it'
   if (isReadAtStart(name)) return 'leave it there: a process needs it from its start, before Vault is read'
-  const copy = `\`plenum import env-file ${shellQuote(shown(file))} --names env --only ${name}\``
+  const copy = plenum(`import env-file ${shellQuote(shown(file))} --names env --only ${name}`)
   // Other containers and compose lines may need the value, and only adopt looks for them.
   return target.airflowLocation?.compose === undefined
     ? `to copy it to Vault, run ${copy}`
-    : `run \`plenum adopt --all\`, which moves a secret or says why it stays. A setting may stay. If adopt takes this secret for one, first run ${copy} and commit`
+    : `run ${plenum('adopt --all')}, which moves a secret or says why it stays. A setting may stay. If adopt takes this secret for one, first run ${copy} and commit`
 }

@@ -39,6 +39,7 @@ import { fails, type LookupRequest, type LookupStep, storedKind, traceLookup, ty
 import { explainUnlisted } from './why-unlisted.ts'
 import { hasValue, sourcesOf, verdictHere, verdictOf, type WorkloadSource } from './why-verdict.ts'
 import { entriesWithId, envVarsNamed } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ExplainedLookUp extends Verdict {
   readonly ok: boolean
@@ -66,15 +67,15 @@ interface Evidence extends Pick<ExplainedLookUp, 'kind' | 'steps' | 'workloads' 
   readonly isFatal: boolean
 }
 
-export const OTHER_TEAMS: CheckResult = {
+export const otherTeams = (): CheckResult => ({
   code: 'verify-lookup',
   state: 'not-checked',
   subject: null,
   evidence: null,
   message: 'the other teams that share this entry were not checked',
-  hint: 'pass --project NAME, or run `plenum verify`',
+  hint: `pass --project NAME, or run ${plenum('verify')}`,
   omitted: true,
-}
+})
 
 const RATE_LIMITED: Verdict = {
   outcome: 'unknown',
@@ -93,7 +94,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   if (declared === 'secret')
     throw usageError(
       'Airflow does not look up service secrets',
-      'run `plenum verify` to check that the project can read its service secrets',
+      `run ${plenum('verify')} to check that the project can read its service secrets`,
     )
   await checkServing(hub, options)
   const evidence = await inSession(hub, options, 'look', async (session) =>
@@ -217,7 +218,7 @@ async function examine(session: Session, asked: LookupRequest, options: LookupOp
   })
   const concerned =
     entry === undefined && options.project === undefined ? answers : answers.filter((one) => one.role === role.name)
-  if (options.project === undefined && (entry?.copies ?? []).length > 0) checks.push(OTHER_TEAMS)
+  if (options.project === undefined && (entry?.copies ?? []).length > 0) checks.push(otherTeams())
   const workloads = sourcesOf(concerned, kinds, id)
   return {
     kind: workloads.find(hasValue)?.kind ?? kind,

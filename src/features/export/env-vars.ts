@@ -14,6 +14,7 @@ import { textAtKeys } from '../../vault/listed-variables.ts'
 import type { Item, LeftOut } from './formats.ts'
 import type { Scope } from './select.ts'
 import { envVarName } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Without names, these are Airflow's: the file replaces Vault for Airflow, which must not get other services' secrets. */
 export async function selectEnvVars(
@@ -44,7 +45,7 @@ export async function readEnvVarItems(
       if (read === 'hidden') return { ...named, reason: 'your token is not allowed to read it', hint: undefined }
       const value = read.kind === 'found' ? textAtKeys(read.data, splitFieldPath(one.field)) : undefined
       if (value === undefined) return { ...named, reason: 'it has no value in Vault', hint: setHint(hub, one) }
-      const hint = `\`plenum show ${envVarName(hub, one)} --reveal\` prints the file`
+      const hint = `${plenum(`show ${envVarName(hub, one)} --reveal`)} prints the file`
       return one.isFile ? { ...named, reason: 'its value is a file', hint } : { ...named, value }
     })
   })

@@ -18,6 +18,7 @@ import { readEnvVarItems, selectEnvVars } from './env-vars.ts'
 import { type ExportFormat, formatItems, type Formatted, type Item, type LeftOut } from './formats.ts'
 import { type Scope, selectEntries, type Selection } from './select.ts'
 import { denied } from '../../core/entries/refusals.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ExportOptions extends OperationOptions, Omit<Scope, 'kinds'> {
   readonly format: ExportFormat
@@ -74,7 +75,7 @@ async function readItem(session: Session, entry: Entry): Promise<Item | LeftOut>
     return { ...named, reason: 'it has no value in Vault', hint: entryMissingError(session, entry).hint }
   const value = valueOf(session, entry, read.data)
   if (typeof value !== 'string') return { ...named, value }
-  return { ...named, reason: visible(value), hint: `fix it with \`plenum edit ${nameOf(session, entry)}\`` }
+  return { ...named, reason: visible(value), hint: `fix it with ${plenum(`edit ${nameOf(session, entry)}`)}` }
 }
 
 /** Returns the entry's value as Airflow reads it, or a plain string that explains why Airflow cannot read it. */

@@ -9,6 +9,7 @@ import {
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { ENV_LINES, type EnvFormat, fitsFormat } from '../../core/env-files/env-text.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type ExportFormat = 'connections' | 'variables' | 'dotenv'
 
@@ -55,7 +56,7 @@ export function formatItems(items: readonly Item[], format: ExportFormat, quotin
 }
 
 const DOTENV_HEAD = '# Written by plenum export. This file contains secrets: never commit it.'
-const USE_JSON = 'use `plenum export connections` or `plenum export variables`'
+const useJson = (): string => `use ${plenum('export connections')} or ${plenum('export variables')}`
 
 function canShareLine(item: Item, other: Item): boolean {
   return item.id !== other.id && JSON.stringify(item.value.reveal()) === JSON.stringify(other.value.reveal())
@@ -66,7 +67,7 @@ function collision(item: Item, twin: Item): Refusal {
     ? { reason: 'another team has an entry with the same id', hint: 'export each team separately with --project' }
     : {
         reason: `the entry ${visible(twin.id)} would also be exported as ${visible(envName(item))}, but has a different value`,
-        hint: USE_JSON,
+        hint: useJson(),
       }
 }
 
@@ -76,7 +77,7 @@ function collision(item: Item, twin: Item): Refusal {
  */
 function jsonMember({ kind, id, value }: Item): string | Refusal {
   const reason = kind === 'connection' ? skippedByImport(id) : undefined
-  if (reason !== undefined) return { reason, hint: 'rename it with `plenum rename`' }
+  if (reason !== undefined) return { reason, hint: `rename it with ${plenum('rename')}` }
   return asciiJson(`\n  ${JSON.stringify(id)}: ${JSON.stringify(value.reveal(), null, 2).replaceAll('\n', '\n  ')}`)
 }
 
@@ -109,7 +110,7 @@ function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
   // Reject ids that make an invalid variable name. A shell would try to run such a line as a command, and would print
   // the secret in its error message.
   if (!(quoting === 'compose' ? /^[\w.-]+$/ : /^\w+$/).test(item.id)) {
-    const hint = /^[\w.-]+$/.test(item.id) ? `pass --quoting compose, or ${USE_JSON}` : USE_JSON
+    const hint = /^[\w.-]+$/.test(item.id) ? `pass --quoting compose, or ${useJson()}` : useJson()
     return { reason: 'its id is not valid in an environment variable name', hint }
   }
   const plaintext = item.value.reveal()
@@ -117,7 +118,7 @@ function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
   if (!fitsFormat(sensitive(text), quoting ?? 'shell'))
     return {
       reason: 'its value is larger than 64 KiB or contains a character that is not allowed in an environment variable',
-      hint: item.kind === 'env' ? `\`plenum show ${item.id} --reveal\` prints it` : USE_JSON,
+      hint: item.kind === 'env' ? `${plenum(`show ${item.id} --reveal`)} prints it` : useJson(),
     }
   if (quoting !== undefined) return ENV_LINES[quoting](envName(item), text)
   const quoted = portableQuote(text)

@@ -20,6 +20,7 @@ import {
   vaultNameOf,
 } from '../../hub/index.ts'
 import { entriesSharedWith } from '../../core/entries/team-copies.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Scope {
   readonly kinds: readonly ObjectKind[]
@@ -100,9 +101,9 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
   // Look up the entry directly, because a token may be able to read an entry without being able to list its folder.
   const entry = await findEntry(session, name, 'or-copy')
   if (entry.kind === 'secret')
-    throw usageError(`${visible(id)} is a service secret`, "use `plenum env` to export a project's service secrets")
+    throw usageError(`${visible(id)} is a service secret`, `use ${plenum('env')} to export a project's service secrets`)
   if (!scope.kinds.includes(entry.kind))
-    throw usageError(`${visible(id)} is a ${entry.kind}`, `use \`plenum export ${entry.kind}s\``)
+    throw usageError(`${visible(id)} is a ${entry.kind}`, `use ${plenum(`export ${entry.kind}s`)}`)
   if (scope.project !== undefined && entry.project !== scope.project)
     throw new CommandError('entry-unknown', `${titleOf(entry)} is not in project ${scope.project}`, {
       hint: 'omit --project',

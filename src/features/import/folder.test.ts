@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
+import { withSelection } from '../../base/system/selection.ts'
 import { filesOfFolder } from './folder.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-folder-'))
@@ -26,7 +27,7 @@ function composeIn(folder: string): string[] {
 describe('files of several environments', () => {
   const takenFor = (files: readonly string[], environment: string): unknown => {
     const folder = folderWith(files)
-    const { texts, passedOver } = filesOfFolder(folder, { environment })
+    const { texts, passedOver } = withSelection({ environment }, () => filesOfFolder(folder, { environment }))
     const taken = texts.flatMap((text) => text.files.map((file) => relative(folder, file)))
     return [taken, passedOver.map(({ call }) => call.replace(folder, '.'))]
   }

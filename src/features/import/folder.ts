@@ -14,6 +14,7 @@ import { reading } from './reading.ts'
 import { SAMPLE } from '../../hub/index.ts'
 import { envSourceOf } from '../../core/runtime/process-env.ts'
 import { type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 /** The source types that are read from files. */
 export type TextSource = 'env-file' | 'compose' | 'airflow-export' | 'airflow-settings' | 'helm'
@@ -113,7 +114,7 @@ export function filesOfFolder(
       const other = ofOthers.get(name)
       if (source === undefined) return []
       if (other === undefined) return [skippedSourceFile(source, at(name), compose.map(at))]
-      const call = `plenum import folder ${shellQuote(folder)} -e ${shellQuote(other)}`
+      const call = commandLine(`import folder ${shellQuote(folder)}`, other)
       const why = `it belongs to environment ${other}, which must be declared in plenum.yaml before you import the file`
       return [{ source, file: at(name), why, call }]
     }),
@@ -125,7 +126,7 @@ function skippedSourceFile(source: TextSource, file: string, compose: readonly s
   const why = isOverlay ? 'docker compose uses it only with -f' : 'it does not have a standard file name'
   // A second base compose file is a separate project, so it is not combined with the other files.
   const files = isOverlay && !/compose\.ya?ml$/i.test(file) ? [...compose, file] : [file]
-  return { source, file, why, call: `plenum import ${source} ${files.map(shellQuote).join(' ')}` }
+  return { source, file, why, call: commandLine(`import ${source} ${files.map(shellQuote).join(' ')}`) }
 }
 
 function devcontainers(folder: string, names: readonly string[]): string[] {

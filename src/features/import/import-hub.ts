@@ -21,6 +21,7 @@ import {
 } from '../../core/runtime/open-hub.ts'
 import type { SourceOptions } from './options.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ImportHub {
   readonly found: FoundHub
@@ -173,6 +174,6 @@ export function hubNameOf(folder: string): string {
 export function requireImported({ current, found }: ImportHub): OpenHub {
   if (current !== undefined) return current
   throw new CommandError('hub-not-found', `${shown(found.file)} not found: nothing has been imported yet`, {
-    hint: 'run `plenum import` first',
+    hint: `run ${plenum('import')} first`,
   })
 }

@@ -6,6 +6,7 @@
 import { AirflowDatabaseError } from '../../airflow/db/index.ts'
 import { ImportError, type Reading, type SourceKind } from '../../sources/read/index.ts'
 import { openText } from './files.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export class UnreadableSources {
   readonly #mayGoOn: boolean
@@ -50,7 +51,7 @@ export class UnreadableSources {
   #note(source: SourceKind, label: string, error: unknown): void {
     if (!this.#mayGoOn || !(error instanceof ImportError || error instanceof AirflowDatabaseError)) throw error
     const { code, message: text, hint } = error
-    const later = source === 'airflow-db' ? LATER_ROWS : LATER
+    const later = source === 'airflow-db' ? laterRows() : LATER
     this.#errors.push(error)
     this.#readings.push({
       source,
@@ -72,4 +73,5 @@ export class UnreadableSources {
 }
 
 const LATER = 'once the source is readable, run the import again to add the missing entries (nothing is written twice)'
-const LATER_ROWS = `${LATER}; to import only the database, set PLENUM_IMPORT_DSN and run \`plenum import airflow-db\``
+const laterRows = (): string =>
+  `${LATER}; to import only the database, set PLENUM_IMPORT_DSN and run ${plenum('import airflow-db')}`

@@ -41,6 +41,7 @@ import { readLocalSources, type ReadSources } from './sources.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenedImport } from './opened-import.ts'
 import { declaredName } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function openImport(
   source: ImportSource,
@@ -81,7 +82,7 @@ export async function openImport(
   if (source === 'env-file' && unserved !== undefined && hub.current !== undefined && !isAfterImport(options))
     warn(
       observer,
-      `Airflow and \`plenum run\` do not get the variables that go to the service secret ${unserved.id}`,
+      `Airflow and ${plenum('run')} do not get the variables that go to the service secret ${unserved.id}`,
       'to import them as environment variables instead, pass --names env',
     )
   const envVars = importedEnvVars(hub, options.names === 'env' ? selection.entries : [], options)

@@ -8,6 +8,7 @@ import { findWorkloads } from '../../core/workloads/find.ts'
 import { accessOf } from '../../hub/index.ts'
 import { rowsNeeded } from './compose/served.ts'
 import type { Kubectl } from '../../core/kubernetes/kubectl.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface ServedOptions extends Pick<VerificationOptions, 'endpoint' | 'user' | 'observer' | 'signal'> {
   readonly entries: readonly ProbedId[]
@@ -23,6 +24,6 @@ export async function requireServedExternally(hub: OpenHub, options: ServedOptio
     key,
     lookups,
     findWorkloads: () => findWorkloads(hub, options),
-    refuse: (why, hint = 'run `plenum verify` to see why') => rowsNeeded(why, hint),
+    refuse: (why, hint = `run ${plenum('verify')} to see why`) => rowsNeeded(why, hint),
   })
 }

@@ -20,6 +20,7 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import { portsOf, storeOf } from './clean-up-ports.ts'
 import type { ImportSource, SourceOptions } from './options.ts'
 import { databaseOfSource, openForWriting } from './sources.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface RecordOptions extends OperationOptions {
   readonly port?: number | undefined
@@ -91,7 +92,7 @@ export async function removeRecord(
     warn(
       observer,
       `the undo record ${id} remains in Vault because your token is not allowed to delete it`,
-      `run \`plenum apply\` to let the \`operator\` role delete undo records, then run \`plenum import undo forget ${id}\``,
+      `run ${plenum('apply')} to let the \`operator\` role delete undo records, then run ${plenum(`import undo forget ${id}`)}`,
     )
   }
 }

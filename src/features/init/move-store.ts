@@ -10,12 +10,13 @@ import { requireUnix } from '../../base/system/platform.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { flush } from '../../base/system/flush.ts'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
-import { commandLineFor, embeddedOf, type OpenHub, runOf, shown } from '../../core/runtime/open-hub.ts'
+import { embeddedOf, type OpenHub, runOf, shown } from '../../core/runtime/open-hub.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { waitForOthersTurn } from '../../core/runtime/embedded/turn.ts'
 import { twoStoresHint } from '../../core/runtime/embedded/missing-store.ts'
 import { findRunning } from '../../core/runtime/embedded/running.ts'
 import { claimStore, homesIn } from '../../core/runtime/store-location.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const SERVER_FILES =
   /^(?:stores\.json|vault(?:\..+)?|audit\.log.*|\.plenum-audit-reserve|server\.log|port|environments)$/
@@ -70,7 +71,7 @@ async function requireStopped(hub: OpenHub): Promise<void> {
         'store-unmoved',
         `cannot move the store while the server for environment ${environment} is running`,
         {
-          hint: `stop it with \`${commandLineFor('down', { environment })}\`, and run \`plenum init\` again`,
+          hint: `stop it with ${plenum('down', environment)}, and run ${plenum('init')} again`,
         },
       )
   }

@@ -39,7 +39,7 @@ import {
 } from '../../core/credentials/airflow-files.ts'
 import { usageError, CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { addressAt, portFor } from '../../core/runtime/embedded/ports.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
 import { readServerFile } from '../../core/runtime/embedded/server-file.ts'
@@ -55,6 +55,7 @@ import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { serviceEndpoint } from '../../core/runtime/service/running.ts'
 import { VAULT_SERVICE } from '../../core/runtime/service/names.ts'
 import { envVarsOf } from '../../hub/env-vars.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface AirflowConfigOptions extends KubernetesConfigOptions {
   readonly format: SettingsFormat | 'compose' | 'pod' | KubernetesFormat
@@ -94,7 +95,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   if (ofKubernetes !== undefined && noPod !== undefined) throw usageError(noPod, OTHER_VAULT)
   const hasPackage = (format === 'helm' || format === 'pod-override') && hub.target.chartValues !== undefined
   if (ofKubernetes !== undefined && !hasPackage && hub.target.airflowWrites === true)
-    throw usageError(...WRITES_NEED_ADOPT)
+    throw usageError(...writesNeedAdopt())
   const endpoint = await resolveAirflowEndpoint(hub, observer)
   const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
@@ -109,7 +110,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   for (const warning of common.warnings) warn(observer, warning)
   warnOfReplacedBackend(hub, observer)
   const hasEnvVars = envVarsOf(hub.hub, purpose).length > 0
-  if (hasEnvVars && !hasPackage && (ofKubernetes !== undefined || format === 'pod')) warn(observer, ...NO_PACKAGE)
+  if (hasEnvVars && !hasPackage && (ofKubernetes !== undefined || format === 'pod')) warn(observer, ...noPackage())
   if (ofKubernetes !== undefined) {
     const { notes, ...made } = configureForKubernetes(
       hub,
@@ -124,22 +125,28 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
         [
           ...how,
           ...notes,
-          ...(format === 'pod-override' ? [] : [...(hasPackage ? [] : wheelNotes(hub.hub, made.settings)), REPLACES]),
+          ...(format === 'pod-override'
+            ? []
+            : [...(hasPackage ? [] : wheelNotes(hub.hub, made.settings)), replacesHint()]),
         ].join('\n') || undefined,
     }
   }
-  if (format !== 'pod' && lacksAudience(role.login)) warn(observer, DEFAULT_TOKEN_WARNING, PROJECTED_TOKEN_HINT)
+  if (format !== 'pod' && lacksAudience(role.login)) warn(observer, DEFAULT_TOKEN_WARNING, projectedTokenHint())
   const pod = format === 'pod' ? podTemplate(hub, role, endpoint) : undefined
   const { folder, kwargs, caFile } = airflowCredentialFiles(hub, role)
   const there = filesOnAirflow(hub, role)
   const namesCopy = !hasAgent && caPathOnAirflow(hub, role, endpoint) === there.caFile
   if (role.login !== undefined && namesCopy && !existsSync(caFile))
-    warn(observer, `${shown(caFile)} does not exist yet`, 'run `plenum up` to copy the CA certificates to that path')
+    warn(
+      observer,
+      `${shown(caFile)} does not exist yet`,
+      `run ${plenum('up')} to copy the CA certificates to that path`,
+    )
   if (role.login === undefined && !existsSync(kwargs))
     warn(
       observer,
       `${shown(kwargs)} does not exist yet`,
-      "run `plenum up` to issue Airflow's credentials and write the file",
+      `run ${plenum('up')} to issue Airflow's credentials and write the file`,
     )
 
   const chosen = service?.settings ?? pod?.settings ?? common
@@ -174,10 +181,10 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
 export const INSTALL_WHEEL =
   'Airflow does not start with these settings unless it can import plenum_airflow: install that wheel first (docs/reference/secrets-backend.md)'
 
-export const WRITES_NEED_ADOPT = [
-  'only a compose project or a Helm chart that `plenum adopt` has set up can save connections to Vault',
-  "remove airflow_writes from this environment, and copy the edits from Airflow's UI with `plenum sync`",
-] as const
+export const writesNeedAdopt = (): readonly [message: string, hint: string] => [
+  `only a compose project or a Helm chart that ${plenum('adopt')} has set up can save connections to Vault`,
+  `remove airflow_writes from this environment, and copy the edits from Airflow's UI with ${plenum('sync')}`,
+]
 
 export function wheelNotes({ airflow }: Hub, settings: readonly AirflowSetting[]): string[] {
   if (airflow.backend === 'wheel') return [INSTALL_WHEEL]
@@ -187,13 +194,14 @@ export function wheelNotes({ airflow }: Hub, settings: readonly AirflowSetting[]
   ]
 }
 
-const REPLACES =
-  'these settings replace any other secrets backend: import it first with `plenum import backend --kubectl`'
+const replacesHint = (): string =>
+  `these settings replace any other secrets backend: import it first with ${plenum('import backend --kubectl')}`
 
-const NO_PACKAGE = [
-  "these settings lack Plenum's package, which sets the variables under env_vars",
-  'for the official chart, run `plenum adopt`. Other pods need the variables from a Kubernetes Secret',
-] as const
+const noPackage = () =>
+  [
+    "these settings lack Plenum's package, which sets the variables under env_vars",
+    `for the official chart, run ${plenum('adopt')}. Other pods need the variables from a Kubernetes Secret`,
+  ] as const
 
 function vaultServiceNote(hub: OpenHub, role: HubRole): string {
   const file = JSON.stringify(`./${relative(hub.hub.folder, composePaths(hub, role).service)}`)
@@ -240,8 +248,8 @@ const SHARED_PROCESS_NOTE =
 const OTHER_VAULT = 'use -e to select an environment that has a Vault address'
 const DEFAULT_TOKEN_WARNING =
   "these settings use the pod's default service account token, but the Vault role requires a token with a specific audience (the default audience is the Kubernetes API)"
-const PROJECTED_TOKEN_HINT =
-  'use `plenum airflow config helm` or `patch`, or set token_file to the path of a projected service account token'
+const projectedTokenHint = (): string =>
+  `use ${plenum('airflow config helm')} or \`patch\`, or set token_file to the path of a projected service account token`
 const LOOPBACK_ONLY =
   "the embedded server listens only on 127.0.0.1, so containers must use the host's network to reach it"
 const LISTEN_HINT =
@@ -260,7 +268,7 @@ async function resolveAirflowEndpoint(hub: OpenHub, observer: Observer): Promise
       'service-not-running',
       'the OpenBao service has no address yet, because it was never started for this folder',
       {
-        hint: `run \`${commandLineFor('up', hub)}\``,
+        hint: `run ${plenum('up', hub.environment)}`,
       },
     )
   }
@@ -270,7 +278,7 @@ async function resolveAirflowEndpoint(hub: OpenHub, observer: Observer): Promise
     warn(
       observer,
       `the embedded server is not running; these settings assume that it will listen at ${address}`,
-      `start it with \`${commandLineFor('up', hub)}\``,
+      `start it with ${plenum('up', hub.environment)}`,
     )
   return { address, namespace: undefined, caCertFile: undefined, connection: {} }
 }

@@ -7,6 +7,7 @@ import { isLoopback } from '../../core/runtime/endpoint.ts'
 import { refusalOfLocalVault, servesContainers, serving } from '../../core/runtime/served.ts'
 import { restartStaleContainers } from '../../core/workloads/stale-mounts.ts'
 import { keepsOwnLogin } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Only a folder's first `up` chooses without `--switch`. Writes nothing. @throws {CommandError} */
 export function chooseServed(open: OpenHub, switches: boolean): OpenHub {
@@ -27,14 +28,14 @@ export function warnOfKeptRows({ hub, served }: OpenHub, chosen: OpenHub, observ
   if (hub.environments.get(served.environment)?.airflowWrites !== true) return
   warn(
     observer,
-    `Airflow's database keeps any connections that were saved for ${served.environment}. Tasks get those that ${chosen.environment} lacks, and \`plenum sync\` would copy them there`,
+    `Airflow's database keeps any connections that were saved for ${served.environment}. Tasks get those that ${chosen.environment} lacks, and ${plenum('sync')} would copy them there`,
     'use a separate clone for each environment, so that each has its own database',
   )
 }
 
 function whyNotServed({ hub, target, served }: OpenHub): readonly [why: string, hint: string] | undefined {
   if (hub.airflow.compose !== true)
-    return ['plenum.yaml lacks `airflow.compose: true`', 'run `plenum adopt` to update the compose file']
+    return ['plenum.yaml lacks `airflow.compose: true`', `run ${plenum('adopt')} to update the compose file`]
   if (served?.host !== undefined)
     return [
       `this host has joined ${served.environment}`,

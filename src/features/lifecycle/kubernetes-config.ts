@@ -16,8 +16,9 @@ import { renderChartValues, renderPatch, renderPodOverride } from '../../core/ku
 import { SHARED_ONLY } from '../../core/kubernetes/team-policy.ts'
 import { isLoopback } from '../../core/runtime/endpoint.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type HubRole, serviceAccountsOf, shortRoleName } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export const KUBERNETES_FORMATS = ['helm', 'patch', 'pod-override'] as const
 export type KubernetesFormat = (typeof KUBERNETES_FORMATS)[number]
@@ -59,7 +60,7 @@ export function configureForKubernetes(
   if (format === 'pod-override' && project === undefined)
     throw usageError(
       "pod-override requires --project, because it assigns a team's role to a task",
-      'specify the team with --project. If the hub has no teams, `plenum airflow config helm` also configures the task pods',
+      `specify the team with --project. If the hub has no teams, ${plenum('airflow config helm')} also configures the task pods`,
     )
   const endpoint = endpointFor(hub, own, observer)
   const address = endpoint.airflowAddress ?? endpoint.address
@@ -76,7 +77,7 @@ export function configureForKubernetes(
     warn(
       observer,
       `this machine has no credentials for these roles: ${lacking.join(', ')}`,
-      `run \`${commandLineFor('up', hub)}\`, then run this command again`,
+      `run ${plenum('up', hub.environment)}, then run this command again`,
     )
   const commands = secretCommands(hub, pods, namespace)
   const notes =
@@ -90,8 +91,7 @@ export function configureForKubernetes(
     const team = pods.teams.find((one) => one.project === project)
     if (team === undefined)
       throw usageError(`project ${project} reads only shared entries, so its tasks need no pod_override`)
-    const how =
-      "the pod template must provide the token and the CA certificate; `plenum airflow config helm` adds both to the chart's template"
+    const how = `the pod template must provide the token and the CA certificate; ${plenum('airflow config helm')} adds both to the chart's template`
     return { text: renderPodOverride(routed(team, release)), settings: team.settings, notes: [...notes, how], folders }
   }
   for (const { role: own, accounts } of unadmittedAccounts(pods, release, namespace))
@@ -104,7 +104,7 @@ export function configureForKubernetes(
     warn(
       observer,
       `the chart sets ${variableOfOption(option)}, so Airflow ignores the value in Vault`,
-      `run \`plenum adopt --kubectl\` to compare the values in Vault and in the cluster. Once they match, set \`${BUILT_IN_VARIABLES_KEY}.${variableOfOption(option)}: false\` in the Helm values`,
+      `run ${plenum('adopt --kubectl')} to compare the values in Vault and in the cluster. Once they match, set \`${BUILT_IN_VARIABLES_KEY}.${variableOfOption(option)}: false\` in the Helm values`,
     )
   const ofTeams = pods.teams.length === 0 ? [] : [SHARED_ONLY, 'worker sets need version 1.19 of the chart']
   return {

@@ -25,9 +25,10 @@ import { writeClientFiles } from '../../core/credentials/client-file.ts'
 import { compareFiles } from '../../core/credentials/compare-files.ts'
 import { readRoleFolder } from '../../core/credentials/read-role-folder.ts'
 import { filesOfRole } from '../../core/credentials/role-folder.ts'
-import { INSTALL_WHEEL, WRITES_NEED_ADOPT } from './airflow-config.ts'
+import { INSTALL_WHEEL, writesNeedAdopt } from './airflow-config.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ManagedConfigOptions {
   readonly project?: string | undefined
@@ -101,7 +102,7 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
       `${title} cannot reach ${LOCAL_VAULT[target.kind]}`,
       'use -e to select an environment that has a Vault address',
     )
-  if (target.airflowWrites === true) throw usageError(...WRITES_NEED_ADOPT)
+  if (target.airflowWrites === true) throw usageError(...writesNeedAdopt())
   if (hub.teams === 'apart')
     throw usageError(
       `${title} gives all workers the same settings, so it cannot isolate teams`,
@@ -116,11 +117,11 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
   if (role.login !== undefined)
     throw usageError(
       `Plenum supports only AppRole login for ${title}, but this environment uses ${role.login.kind} login`,
-      'remove airflow_auth from this environment in plenum.yaml, then run `plenum up`',
+      `remove airflow_auth from this environment in plenum.yaml, then run ${plenum('up')}`,
     )
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
     throw usageError(
-      `\`plenum agent\` cannot run alongside Airflow on ${title}`,
+      `${plenum('agent')} cannot run alongside Airflow on ${title}`,
       "remove Airflow's agent from this environment in plenum.yaml",
     )
   return role
@@ -154,7 +155,7 @@ function* warningsFor(
   if (!`${installed}.`.startsWith(`${airflow.provider}.`))
     yield {
       text: `MWAA's constraints for Airflow ${airflow.version} pin provider ${installed}, but plenum.yaml specifies ${airflow.provider}. The settings were generated for ${installed}`,
-      hint: `set airflow.provider to "${installed}", so that \`plenum verify\` checks entries against that provider version`,
+      hint: `set airflow.provider to "${installed}", so that ${plenum('verify')} checks entries against that provider version`,
     }
   for (const text of [...versionWarnings(airflow.version, installed), ...transportWarnings(address)]) yield { text }
   if (entries.some(({ envVars }) => envVars?.some(isForAirflow)))

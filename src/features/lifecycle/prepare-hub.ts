@@ -8,14 +8,14 @@ import { rememberApplied } from '../../core/runtime/last-applied.ts'
 import { externalHint, hasExternalLogin, readersOf, type ResolvedEntry, shortRoleName } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { requireRoles } from '../../core/admin/state.ts'
-import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
+import { hasUnfinishedRestore, unfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { airflowCredentialsDir, settingsFile } from '../../core/credentials/airflow-files.ts'
 import { applyInTurn } from '../../core/reconcile/apply-in-turn.ts'
 import { interrupted } from '../../core/apply/result.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { commandLineFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
@@ -33,6 +33,7 @@ import { isMember } from './up-member.ts'
 import { previewCredentials } from '../../core/credentials/credentials.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { withdrawVariables, writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]
@@ -67,8 +68,8 @@ export async function previewPreparation(open: OpenHub, options: PlanningOptions
   const { endpoint, client, signal } = options
   const session = { ...open, endpoint, client, signal, observer: options.observer, mount: open.hub.vault.mount }
   if (await isMember(session))
-    throw new CommandError('entry-denied', 'a dry run of `plenum up` requires the `operator` role', {
-      hint: `run \`${commandLineFor('plan', open)} --project NAME\` to see which entries would change`,
+    throw new CommandError('entry-denied', `a dry run of ${plenum('up')} requires the \`operator\` role`, {
+      hint: `run \`${commandLine('plan', open.environment)} --project NAME\` to see which entries would change`,
     })
   const { hub, access, plan } = await planPreparation(open, options)
   requireRoles(hub, plan)
@@ -143,7 +144,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
       ...reads,
       plan,
     })
-  const { message: text, hint } = UNFINISHED_RESTORE
+  const { message: text, hint } = unfinishedRestore()
   const data =
     endpoint.kind === 'remote' ? undefined : endpoint.kind === 'embedded' ? hub.run.home : findServiceStore(hub)?.data
   const to = airflowCredentialsDir(hub)
@@ -162,7 +163,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
     apply,
     leftAlone: [
       ...leftAloneOf(plan, { missingHint: externalHint(hub.hub, hub.environment) }),
-      ...[...kept].map((address) => ({ address, ...KEPT })),
+      ...[...kept].map((address) => ({ address, ...keptEntry() })),
       ...undelivered.map((one) => ({ address: `container:${one.service}`, text: one.text, hint: undefined })),
       ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : []),
     ],
@@ -192,10 +193,10 @@ export async function prepareOwnHub(open: OpenHub, options: PlanningOptions): Pr
   return report
 }
 
-const KEPT = {
+const keptEntry = () => ({
   text: 'is no longer declared, but is still in Vault',
-  hint: 'run `plenum apply` to delete it',
-}
+  hint: `run ${plenum('apply')} to delete it`,
+})
 
 function deletesEntry({ action, kind, place }: Change): boolean {
   return action === 'delete' && ['connection', 'variable', 'secret'].includes(kind) && place?.kind !== 'surplus'

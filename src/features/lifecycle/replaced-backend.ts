@@ -1,6 +1,6 @@
 /** Finds the secrets backends of the Airflow on this machine that Plenum's settings would replace. */
 import { join, resolve } from 'node:path'
-import { IMPORT_BACKEND, otherBackends } from '../../airflow/other-backend.ts'
+import { importBackend, otherBackends } from '../../airflow/other-backend.ts'
 import type { Problem } from '../../base/findings/failure.ts'
 import { airflowCredentialsDir } from '../../core/credentials/airflow-files.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
@@ -9,6 +9,7 @@ import { backendConfig } from '../../core/workloads/local-settings.ts'
 import { readEnvLayers } from '../../hub/env-layers.ts'
 import { connectsToServer, readsOnlyHub, refersToPlenumFile } from '../../sources/clean-up/index.ts'
 import { jsonObjectOf } from '../../airflow/index.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 /** For a command that only prints or writes the settings. */
 export function warnOfReplacedBackend(open: OpenHub, observer: Observer): void {
@@ -38,7 +39,7 @@ export function replacedBackends(open: OpenHub): Problem[] {
       return {
         code: 'backend-replaced',
         message: `Plenum's settings would replace ${name}, which is set in ${where}: Airflow would not find secrets that are only in that backend`,
-        hint: `import them with \`${isVault ? 'plenum import vault --prefix FOLDER' : IMPORT_BACKEND}\`, then remove that backend's settings, or set ${setting} to an empty string`,
+        hint: `import them with \`${isVault ? commandLine('import vault --prefix FOLDER') : importBackend()}\`, then remove that backend's settings, or set ${setting} to an empty string`,
       } as const
     }),
   )

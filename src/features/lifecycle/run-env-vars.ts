@@ -18,6 +18,7 @@ import { unsetHint } from '../../hub/external.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { findMemoryDisk, type PreparedProgramEnv, prepareProgramEnv } from '../services/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | VaultError} */
 export async function withEnvVars(
@@ -46,7 +47,7 @@ export async function withEnvVars(
     const reader = own === undefined ? `role ${role.name}` : 'your login'
     if (read !== 'denied')
       warn(observer, `${name} is not set, because Vault has no value for it`, unsetHint(hub.hub, { name, path }))
-    else warn(observer, `${name} is not set, because ${reader} may not read ${path}`, 'run `plenum verify`')
+    else warn(observer, `${name} is not set, because ${reader} may not read ${path}`, `run ${plenum('verify')}`)
     return []
   })
   const delivered = listed.filter(({ name }) => fields.some((one) => one.listed.name === name))

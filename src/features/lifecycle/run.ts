@@ -32,6 +32,7 @@ import { withClient } from '../../vault/with-client.ts'
 import type { PreparedProgramEnv } from '../services/index.ts'
 import { replacedBackends } from './replaced-backend.ts'
 import { withEnvVars } from './run-env-vars.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
   /**
@@ -138,7 +139,7 @@ function requireReader({ hub }: OpenHub, identity: Identity, project: string | u
   const counts = (grant: Grant): boolean => project === undefined || (grant.project ?? project) === project
   if (privilege !== undefined || grants.some((grant) => counts(grant) && readsValues(grant))) return
   const text = `${describeHolder(identity)} has no role that can read values${project === undefined ? '' : ` in project ${project}`}`
-  const hint = `ask the operator of hub ${hub.name} for the \`read\` or \`edit\` role; \`plenum whoami\` shows your roles`
+  const hint = `ask the operator of hub ${hub.name} for the \`read\` or \`edit\` role; ${plenum('whoami')} shows your roles`
   // If the user has no Plenum roles, warn instead of failing, because a Vault administrator may have granted access
   // through other policies.
   if (grants.length === 0) return warn(observer, text, hint)

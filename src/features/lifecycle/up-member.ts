@@ -10,9 +10,9 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { type Approve, resolvedOf, wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import { type LeftAlone, leftAloneOf } from '../../core/reconcile/up-report.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
-import { commandLineFor } from '../../core/runtime/open-hub.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
 import { AUTH_MOUNT, type Grant, namePrefix } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface MemberReport {
   readonly grants: readonly Grant[]
@@ -44,7 +44,7 @@ export async function bringUpAsMember(
       if (event.kind !== 'warning' || event.code !== 'apply-left-to-operator') session.observer.tell(event)
     },
   }
-  const hint = `ask the hub's operator to run \`${commandLineFor('apply', session)}\``
+  const hint = `ask the hub's operator to run ${plenum('apply', session.environment)}`
   const applied: ApplyResult[] = []
   const leftAlone: LeftAlone[] = []
   for (const project of edited.includes(undefined) ? [undefined] : edited) {

@@ -17,7 +17,7 @@ import {
 } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
-import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../core/runtime/open-hub.ts'
 import { portFor, settlePort } from '../../core/runtime/embedded/ports.ts'
 import { embeddedEndpoint, type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { findRunning } from '../../core/runtime/embedded/running.ts'
@@ -29,6 +29,7 @@ import type { VaultClient } from '../../vault/index.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { bringUpAsMember, isMember, type MemberReport } from './up-member.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The Vault that `plenum up` will use. */
 export type UpPlace =
@@ -69,7 +70,7 @@ export async function placeToBringUp(
       'store-locked',
       `another command (process ${running?.pid}) runs the server on port ${held}`,
       {
-        hint: `run \`${commandLineFor(`up --port ${held}`, hub)}\`, or wait for that command to exit`,
+        hint: `run ${plenum(`up --port ${held}`, hub.environment)}, or wait for that command to exit`,
       },
     )
   if (!dryRun && !keepsOnDemand) forgetStarter(hub, 'run')
@@ -97,7 +98,7 @@ export function warnOfVaultAddr(hub: OpenHub, observer: Observer): void {
   if (hub.target.kind !== 'remote' && hub.env.get('VAULT_ADDR'))
     warn(
       observer,
-      `VAULT_ADDR is set: \`plenum up\` ignores it and uses ${LOCAL_VAULT[hub.target.kind]}, but other commands will connect to VAULT_ADDR`,
+      `VAULT_ADDR is set: ${plenum('up')} ignores it and uses ${LOCAL_VAULT[hub.target.kind]}, but other commands will connect to VAULT_ADDR`,
       `unset VAULT_ADDR to use ${LOCAL_VAULT[hub.target.kind]} everywhere`,
     )
 }

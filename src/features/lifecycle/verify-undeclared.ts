@@ -14,7 +14,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { problemsOf } from '../../core/verify/render.ts'
 import { accessOf, type DeclaredEntry } from '../../hub/index.ts'
-import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
+import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
 import { VaultError } from '../../vault/index.ts'
 
 /**
@@ -47,7 +47,7 @@ export async function verifyUndeclared(
     outcome = `not verified: ${error.message}`
   }
   if (entries.length === 0) return undefined
-  return `${abridged(entries.map(titleOf), 3)}: ${NOT_DECLARED} (${outcome})\n  ${DECLARE_HINT}`
+  return `${abridged(entries.map(titleOf), 3)}: ${NOT_DECLARED} (${outcome})\n  ${declareHint()}`
 }
 
 async function problemsWhenDeclared(

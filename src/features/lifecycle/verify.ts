@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { CommandError, ProblemsError, usageError } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
-import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
+import { hasUnfinishedRestore, unfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { warnOfExpiringCredentials } from '../../core/credentials/expiry-warnings.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { findBySpelling } from '../../core/entries/spelling.ts'
@@ -51,13 +51,14 @@ import { findDagCode, findDagIds } from '../uses/index.ts'
 import { type UserLogin, withUserLogin } from './verify-login.ts'
 import { isDevelopment, LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { refusalOfLocalVault } from '../../core/runtime/served.ts'
-import { FILL_HINT } from '../../core/verify/hints.ts'
+import { fillHint } from '../../core/verify/hints.ts'
 import { needsAdministrator } from '../../core/admin/state.ts'
 import { applyPlan } from '../../core/apply/index.ts'
 import { planSettings } from '../../core/health/drift.ts'
 import type { LookupFinding } from '../../core/verify/findings.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { isSessionOnly } from '../../core/runtime/session-only.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** With `kubectl`, roles log in with tokens from the cluster, and the release's workloads are checked and asked. */
 export interface VerifyHubOptions extends OperationOptions, ReleaseOptions, AirflowOptions {
@@ -84,7 +85,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
       "--airflow uses Plenum's settings, which `airflow_auth: external` does not have",
       'set airflow_location.python in plenum.yaml, and omit --airflow',
     )
-  if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
+  if (hasUnfinishedRestore(hub)) throw new ProblemsError([unfinishedRestore()])
   await checkServing(hub, options).catch((error: unknown) => {
     // This error advises `plenum up`, which a folder that reads an external Vault refuses.
     const isStopped = error instanceof CommandError && error.code.endsWith('-not-running')
@@ -193,12 +194,14 @@ function withFillHint({ endpoint, environment }: Session, report: VerifyReport):
   const empty = new Set(report.lookups.filter(({ external, outcome }) => external && outcome.kind === 'missing'))
   if (endpoint.kind === 'remote') return report
   const hintOf = ({ kind, id, addHint }: LookupFinding): string | undefined => {
-    if (empty.size > 1) return FILL_HINT
-    return addHint?.split('\n')[0] ?? (kind === 'option' ? undefined : `run \`plenum add ${kind} ${shellQuote(id)}\``)
+    if (empty.size > 1) return fillHint()
+    return addHint?.split('\n')[0] ?? (kind === 'option' ? undefined : `run ${plenum(`add ${kind} ${shellQuote(id)}`)}`)
   }
   const lookups = report.lookups.map((one) => {
     if (empty.has(one)) return { ...one, addHint: hintOf(one) }
-    return one.outcome.kind === 'missing' && isDevelopment(environment) ? { ...one, addHint: 'run `plenum up`' } : one
+    return one.outcome.kind === 'missing' && isDevelopment(environment)
+      ? { ...one, addHint: `run ${plenum('up')}` }
+      : one
   })
   return { ...report, lookups }
 }
@@ -223,7 +226,7 @@ function requireSomeLogin(session: Session, user: UserLogin, readers: readonly H
       'credentials-missing',
       "Airflow's credentials are not on this machine, and your token may not read the entries",
       {
-        hint: 'the token may have expired: run `plenum whoami` to check it, and use one with the `ci` or `operator` role',
+        hint: `the token may have expired: run ${plenum('whoami')} to check it, and use one with the \`ci\` or \`operator\` role`,
       },
     )
   // A joined host and a session-only machine never have the roles' folders, so the remedy there is a login.

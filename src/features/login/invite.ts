@@ -16,6 +16,7 @@ import { setOwnPassword } from '../../vault/userpass.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { lookupWrapped, unwrapData } from '../../vault/wrapping.ts'
 import { loginName } from '../../core/people/person.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Returns the token in an invite link. Error messages never include the link. @throws {CommandError} */
 export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<string> {
@@ -27,7 +28,7 @@ export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<st
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
     throw usageError(
       `this invite is for environment ${environment}, not ${hub.environment}`,
-      `run \`plenum login --invite -e ${environment}\`; the link has not been used`,
+      `run ${plenum('login --invite', environment)}; the link has not been used`,
     )
   return sensitive(token)
 }
@@ -49,7 +50,7 @@ export async function acceptInvite(
       'invite-unusable',
       `this invite has expired, has already been used, or was not issued by ${endpoint.address}`,
       {
-        hint: 'if you have already set your password, run `plenum login`. Otherwise, tell the operator that this link did not work and ask for a new one (`plenum people link NAME`)',
+        hint: `if you have already set your password, run ${plenum('login')}. Otherwise, tell the operator that this link did not work and ask for a new one (${plenum('people link NAME')})`,
         cause,
       },
     )
@@ -62,7 +63,7 @@ export async function acceptInvite(
   // The steps below ignore the abort signal, because stopping halfway would use up the link without setting a password.
   const data = await withClient(openClient(endpoint, staticToken(invite)), unwrapData).catch(unusable)
   const user = { mount: peopleMount(hub.hub), name: loginName(data.at('username').string()) }
-  const newLink = `ask the operator for a new link (\`plenum people link ${user.name}\`)`
+  const newLink = `ask the operator for a new link (${plenum(`people link ${user.name}`)})`
   try {
     const login = await tryPassword(at, user, sensitive(data.at('password').string()))
     if (typeof login === 'string')

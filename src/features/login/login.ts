@@ -27,6 +27,7 @@ import { lookupSelf, noToken, sealStatus, staticToken, type TokenInfo, VaultErro
 import { withClient } from '../../vault/with-client.ts'
 import { servingEndpoint } from '../../core/runtime/local-vault.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface LoginOptions extends OperationOptions {
   /** Obtains a token. `previous` is the method of the user's last login to this Vault. */
@@ -115,7 +116,7 @@ async function loginEndpoint(hub: OpenHub, options: OperationOptions): Promise<E
       'embedded-not-running',
       `environment ${environment} uses an embedded server, but no server is running for this folder`,
       {
-        hint: `to log in to another user's server, set VAULT_ADDR to the address that they gave you\nto use your own server, run \`plenum up\`; it needs no login`,
+        hint: `to log in to another user's server, set VAULT_ADDR to the address that they gave you\nto use your own server, run ${plenum('up')}; it needs no login`,
         cause,
       },
     )

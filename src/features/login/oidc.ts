@@ -16,6 +16,7 @@ import { type LoginTarget, sessionOf } from '../../core/runtime/new-session.ts'
 import { noToken, VaultError } from '../../vault/index.ts'
 import { CLI_CALLBACK, finishOidcLogin, postIdToken, startOidcLogin } from '../../vault/oidc.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** How long to wait for the browser. Keep this under ten minutes, after which Vault discards a pending login. */
 const TIMEOUT_MINUTES = 5
@@ -66,7 +67,7 @@ export function oidcSession(
         'login-refused',
         `${role === '' ? 'the default OIDC role' : `OIDC role ${role}`} is missing from Vault or does not allow the redirect URI ${CLI_CALLBACK}`,
         {
-          hint: 'create the role with `plenum people add GROUP --group`, or select another role with --oidc-role. If the role exists, Vault may be unable to reach the identity provider',
+          hint: `create the role with ${plenum('people add GROUP --group')}, or select another role with --oidc-role. If the role exists, Vault may be unable to reach the identity provider`,
         },
       )
     const answer = await receiveRedirect(state, signal, () => open(url))
@@ -137,6 +138,6 @@ function readCallback(request: IncomingMessage, done: (fields: URLSearchParams |
 
 function loginRejected(message: string): CommandError {
   return new CommandError('login-refused', visible(message), {
-    hint: 'ask the operator whether one of your groups has a role in this hub (`plenum people`)',
+    hint: `ask the operator whether one of your groups has a role in this hub (${plenum('people')})`,
   })
 }

@@ -9,6 +9,7 @@ import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { localVaultOf } from '../../core/runtime/local-vault.ts'
 import { type Observer, silent, warn } from '../../core/runtime/observer.ts'
 import { lastHelperResult } from '../../core/runtime/token-helper.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | VaultError} if there are no credentials, or Vault rejects them */
 export async function whoAmI(
@@ -35,7 +36,7 @@ async function identityAt(hub: OpenHub, endpoint: Endpoint, signal: AbortSignal,
     'login-expired',
     `Vault at ${endpoint.address} does not accept the credentials from ${SOURCES[source]}`,
     {
-      hint: `the credentials may have expired or been revoked: ${source === 'VAULT_TOKEN' ? 'unset VAULT_TOKEN and ' : ''}run \`plenum login\``,
+      hint: `the credentials may have expired or been revoked: ${source === 'VAULT_TOKEN' ? 'unset VAULT_TOKEN and ' : ''}run ${plenum('login')}`,
     },
   )
 }

@@ -22,7 +22,7 @@ import { KEY_SET } from '../../core/records/key-set.ts'
 import { changeRecord } from '../../core/records/vault-record.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { REDEPLOY } from '../../hub/formats/heartbeat-format.ts'
+import { redeployHint } from '../../hub/formats/heartbeat-format.ts'
 import { accessOf, roleOf } from '../../hub/index.ts'
 import { listenAddressOf } from '../../hub/schema/maintenance-schema.ts'
 import { sealStatus } from '../../vault/index.ts'
@@ -88,7 +88,7 @@ async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: Inv
   const { backup } = settings
   requireInvitable(open, { host, lifetimeMs })
   if (settings.kubernetes !== undefined)
-    throw usageError(`the maintenance service of ${open.environment} runs in Kubernetes`, REDEPLOY)
+    throw usageError(`the maintenance service of ${open.environment} runs in Kubernetes`, redeployHint())
   const files = await filesOfService(open, observer)
   const timers = [monitorRole(open), rotateRole(hub), ...(backup === undefined ? [] : [backupTimerRole(hub)])]
   const sync = settings.sync ? [{ name: roleOf(accessOf(hub, target), { kind: 'sync' }).name, short: 'sync' }] : []

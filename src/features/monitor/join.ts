@@ -14,6 +14,7 @@ import { serviceFiles } from './job-inputs.ts'
 import { isSettled, type MaintenanceState } from './maintenance.ts'
 import { DELIVERY, type Delivery } from './model/delivery.ts'
 import { placeOf, SERVICE_USER, serviceInstallation } from './service-installation.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface JoinedService extends MaintenanceState {
   readonly unit: string
@@ -53,7 +54,11 @@ export async function joinMaintenance(
       throw new CommandError('invitation-invalid', 'the invitation needs another version of Plenum')
     const { host, port } = data.listen
     if (!(await isUnitActive(unit)))
-      await requireFreePort(host, port, 'stop an earlier `plenum monitor`, or set `maintenance.listen` in plenum.yaml')
+      await requireFreePort(
+        host,
+        port,
+        `stop an earlier ${plenum('monitor')}, or set \`maintenance.listen\` in plenum.yaml`,
+      )
     await requireBackupFolder(data)
     // Once the service has started, it has ended the host's earlier login, so an earlier installation cannot be put back.
     const state = await install(serviceInstallation(login, data, server), async () => {

@@ -24,7 +24,7 @@ import { declarationsDigest } from '../../core/schedule/declarations.ts'
 import type { Heartbeat, JobName, JobResult } from '../../hub/formats/heartbeat-format.ts'
 import { DEPLOYMENT_VARIABLE } from '../../hub/access/job-account.ts'
 import type { MaintenanceSettings } from '../../hub/schema/maintenance-schema.ts'
-import { type StatusSection, statusText, withEnvironment } from '../../hub/formats/status-format.ts'
+import { type StatusSection, statusText } from '../../hub/formats/status-format.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { findJobInputs } from './job-inputs.ts'
 import { readTriggers } from './job-triggers.ts'
@@ -41,6 +41,8 @@ import {
 } from './model/jobs.ts'
 import { sectionsOf } from './model/sections.ts'
 import { ownRenewalOf } from './own-login.ts'
+import { plenum } from '../../base/findings/command-line.ts'
+import { withSelection } from '../../base/system/selection.ts'
 
 export interface MaintenanceOptions {
   /** The command that starts Plenum. */
@@ -251,7 +253,9 @@ export class Maintenance {
     for (const text of `${ran.stdout}${ran.stderr}`.split('\n'))
       if (text !== '') this.#options.log(`${args[0]}: ${text}`)
     if (ran.failure === undefined) return undefined
-    return (ran.status === 1 || ran.status === 2 ? reasonIn(ran) : undefined) ?? `\`plenum ${args[0]}\` ${ran.failure}`
+    return (
+      (ran.status === 1 || ran.status === 2 ? reasonIn(ran) : undefined) ?? `${plenum(args[0] ?? name)} ${ran.failure}`
+    )
   }
 
   async #stopJobs(): Promise<void> {
@@ -274,10 +278,12 @@ export class Maintenance {
 }
 
 async function statusOf(session: Session, more: readonly StatusSection[]): Promise<string> {
-  const outcomes = await measure(session, { checks: ['backup'] })
+  const outcomes = await withSelection({ environment: session.environment }, () =>
+    measure(session, { checks: ['backup'] }),
+  )
   const at = Date.now()
   const sections = sectionsOf(outcomes, at).filter(({ name }) => name === 'backup')
-  return statusText(withEnvironment([...sections, ...more], session.environment).map((one) => ({ ...one, at })))
+  return statusText([...sections, ...more].map((one) => ({ ...one, at })))
 }
 
 /** Changes when one of the program's files is replaced or moved. */

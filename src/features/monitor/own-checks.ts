@@ -3,6 +3,7 @@ import type { Session } from '../../core/entries/find.ts'
 import { type Checked, sample, secondsUntil } from '../../core/health/metrics.ts'
 import { readLastReview } from '../access/index.ts'
 import { fetchSyncHealth } from '../sync/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function checkReview({ client, hub, endpoint }: Session): Promise<Checked> {
   const last = await readLastReview(client, hub)
@@ -24,7 +25,9 @@ export async function checkSync(url: string): Promise<Checked> {
   return {
     samples: [
       sample('plenum_sync_age_seconds', lagSeconds ?? Infinity),
-      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, ['run `plenum sync status` for details']),
+      sample('plenum_sync_problems', problems + Number(status !== 'ok'), {}, [
+        `run ${plenum('sync status')} for details`,
+      ]),
     ],
   }
 }

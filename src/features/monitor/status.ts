@@ -28,6 +28,7 @@ import { CHECKS_OF, sectionsOf } from './model/sections.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { type Brief, briefOf } from './model/brief.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** Why the remaining checks are skipped after each step that can fail. */
 const AFTER_FAILURE = {
@@ -69,7 +70,7 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
       return reportOf(hub, done, `${LOCAL_VAULT[isService ? 'service' : 'embedded']}'s data is missing`)
     }
     if (isStopped && !hasData(hub)) {
-      const hint = 'start the server with `plenum run -- COMMAND` or `plenum up`'
+      const hint = `start the server with \`${commandLine('run')} -- COMMAND\` or ${plenum('up')}`
       done.set('server', {
         findings: [routine(`${isService ? 'OpenBao service' : 'embedded'}, never started on this machine`, hint)],
       })
@@ -161,8 +162,8 @@ async function findNotSetUp({ client, mount, target, signal }: Session): Promise
   const mounts = await unlessDenied(() => readMounts(client, signal))
   if (mounts === 'hidden' || mounts.has(`${mount}/`)) return undefined
   const hint = isConfined(target)
-    ? 'send the output of `plenum admin --offline` to your Vault administrator'
-    : 'run `plenum up`'
+    ? `send the output of ${plenum('admin --offline')} to your Vault administrator`
+    : `run ${plenum('up')}`
   return { findings: [problem(`the hub is not set up: Vault has no mount ${mount}`, hint)] }
 }
 

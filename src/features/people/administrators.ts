@@ -26,6 +26,7 @@ import {
   type StoredToken,
   writeUser,
 } from '../../vault/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** An idempotent step that removes the administrators' policy from the user, without deleting the user. */
 export interface AdministratorRemoval extends AccessStep {
@@ -55,7 +56,7 @@ export async function planAdministratorRevocation(
   const active = all.filter(({ canSignIn }) => canSignIn)
   if (active.length === 1 && active[0]?.name === name)
     throw new CommandError('administrator-last', `${name} is the last administrator who can log in`, {
-      hint: 'add another administrator with `plenum cluster harden --admin NAME`, log in with `plenum login --admin NAME`, and run this command again',
+      hint: `add another administrator with ${plenum('cluster harden --admin NAME')}, log in with ${plenum('login --admin NAME')}, and run this command again`,
     })
   const tokens = await readTokens(at)
   const { accessor } = await lookupSelf(client, signal)
@@ -66,7 +67,7 @@ export async function planAdministratorRevocation(
       'revocation-of-self',
       `you are logged in as ${name}, so this command would lock you out before it finishes`,
       {
-        hint: 'log in as another administrator with `plenum login --admin NAME`, and run this command again',
+        hint: `log in as another administrator with ${plenum('login --admin NAME')}, and run this command again`,
       },
     )
   const orphans = tokens.filter(isCreatedOrphan)
@@ -83,7 +84,7 @@ export async function planAdministratorRevocation(
     gaps: [
       ...(findAuditLogs(at, auditLogs).logs.length === 0 && active.some((one) => one.name === name)
         ? [
-            `an audit log is needed to find the orphan tokens and invite links that ${name} created. Run \`plenum revoke ${name} --audit-log FILE\`. You must do this before running \`plenum people remove ${name}\``,
+            `an audit log is needed to find the orphan tokens and invite links that ${name} created. Run ${plenum(`revoke ${name} --audit-log FILE`)}. You must do this before running ${plenum(`people remove ${name}`)}`,
           ]
         : []),
       ...orphans
@@ -92,7 +93,7 @@ export async function planAdministratorRevocation(
           (one) =>
             `${describeToken(one)} was not revoked, because the available audit logs do not link it to ${name}. If you suspect that ${name} has this token, run \`vault token revoke -accessor ${one.accessor}\``,
         ),
-      `administrators can create users, roles, policies and batch tokens: check \`plenum access\` and the audit log for anything that ${name} created`,
+      `administrators can create users, roles, policies and batch tokens: check ${plenum('access')} and the audit log for anything that ${name} created`,
     ],
     take: () => revokeAdministrator(at, name, theirs),
   }

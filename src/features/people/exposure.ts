@@ -10,6 +10,7 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { hasDenial, peopleMount, personPolicy } from '../../hub/index.ts'
 import { readPolicy, readUserPolicies } from '../../vault/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | VaultError} */
 export async function withExposure(at: Session, name: string, removal: readonly AccessStep[]): Promise<AccessStep[]> {
@@ -20,7 +21,7 @@ export async function withExposure(at: Session, name: string, removal: readonly 
   if (says.includes(exposureStep(of)) || hasDenial(await readPolicy(client, personPolicy(hub, name).name, signal)))
     return [...removal]
   const reach = await readableBy(at, name).catch(ifDenied)
-  if (reach === undefined) warn(observer, `\`plenum status\` will not list the secrets that ${name} could read`)
+  if (reach === undefined) warn(observer, `${plenum('status')} will not list the secrets that ${name} could read`)
   if (reach === undefined || reach.length === 0) return [...removal]
   const loss = { of, roles: [], reach, machines: [], suspects: [], mayHaveShares: false }
   const remove = async (): Promise<void> => {

@@ -14,6 +14,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessStep, AtVault } from '../../core/runtime/steps.ts'
 import { peopleMount } from '../../hub/index.ts'
 import { listUsers, readAuthMounts, revokeLogins, writeUser } from '../../vault/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface LinkCreator {
   /**
@@ -61,12 +62,12 @@ export async function planLinkRemoval(
     names.length === 0
       ? []
       : [
-          `${text(visible(names.join(', ')))}: run \`plenum people link ${names.length === 1 ? visible(names.join()) : 'NAME'}\` to replace the link and the password`,
+          `${text(visible(names.join(', ')))}: run ${plenum(`people link ${names.length === 1 ? visible(names.join()) : 'NAME'}`)} to replace the link and the password`,
         ]
   return {
     says: unused.map(
       (name) =>
-        `revoke the invite link that ${maker.name} created for ${visible(name)}, and revoke the sessions of ${visible(name)} (\`plenum people link ${visible(name)}\` creates a new link)`,
+        `revoke the invite link that ${maker.name} created for ${visible(name)}, and revoke the sessions of ${visible(name)} (${plenum(`people link ${visible(name)}`)} creates a new link)`,
     ),
     gaps: [
       ...gap(

@@ -26,6 +26,7 @@ import {
   type SecretLocation,
 } from '../../hub/comparison.ts'
 import { addressOfEntry, newestData, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface CompareEnvironmentsOptions extends SideOptions {
   /** The project to compare. Defaults to the whole hub. */
@@ -66,7 +67,7 @@ function narrowed(columns: readonly Column[], names: readonly string[]): Environ
     const variables = entries.length > 0 ? [] : envVars.filter(isNamed)
     if (entries.length + variables.length > 0) return { entries, variables }
     throw new CommandError('entry-unknown', `${visible(name)} is no environment, entry or environment variable`, {
-      hint: "run `plenum list` to see the names. For a variable that is a connection's field, name the connection",
+      hint: `run ${plenum('list')} to see the names. For a variable that is a connection's field, name the connection`,
       status: 2,
     })
   })

@@ -27,6 +27,7 @@ import { promotedMarks } from './marks.ts'
 import type { PlannedEntry } from './plan-entry.ts'
 import { recordMark } from './record.ts'
 import { newestData, type Side } from './side.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Copies an entry to the target. Ignores interruptions, because stopping halfway would leave an old value as the latest
@@ -44,7 +45,7 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
       'promotion-unfinished',
       `this entry is shared with other teams, and someone else changed the copy at ${left.join(', ')}`,
       {
-        hint: `run \`plenum plan -e ${to.environment}\` for details`,
+        hint: `run ${plenum('plan', to.environment)} for details`,
       },
     )
   const newest = await readBack(kv, planned, to)

@@ -6,6 +6,7 @@ import { readPeople } from '../../core/people/list.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { isConfined } from '../../hub/index.ts'
 import type { Side } from './side.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Call only for a target's first promotion: environments that are in use have different people on purpose. */
 export async function warnOfPeopleLeftBehind(from: Side, to: Side): Promise<void> {
@@ -16,7 +17,7 @@ export async function warnOfPeopleLeftBehind(from: Side, to: Side): Promise<void
     warn(
       to.observer,
       `people are not promoted, so ${to.environment} may lack: ${visible(abridged(left, 50))}`,
-      `see their roles with \`plenum people -e ${from.environment}\`, and add those who need ${to.environment}`,
+      `see their roles with ${plenum('people', from.environment)}, and add those who need ${to.environment}`,
     )
 }
 

@@ -5,6 +5,7 @@ import { type Address, addressOf } from '../../core/plan/index.ts'
 import { type CustomMetadata, isRenameTarget, RENAMED_FROM, RENAMING_TO } from '../../hub/formats/marks.ts'
 import { lastPromotion } from './record.ts'
 import type { Side } from './side.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 /** Returns the `plenum rename` command that each entry is waiting for. */
 export function pendingRenames(from: Side, to: Side): Map<Address, string> {
@@ -13,7 +14,7 @@ export function pendingRenames(from: Side, to: Side): Map<Address, string> {
   const inTarget = ({ kind, project }: Entry, id: string): Entry | undefined =>
     to.byAddress.get(addressOf(kind, id))?.find((one) => one.project === project && isLive(one.stored))
   const add = ({ kind, id }: Entry, newId: string): void => {
-    const command = `plenum rename ${shellQuote(addressOf(kind, id))} ${shellQuote(newId)} -e ${to.environment}`
+    const command = commandLine(`rename ${shellQuote(addressOf(kind, id))} ${shellQuote(newId)}`, to.environment)
     pending.set(addressOf(kind, id), command).set(addressOf(kind, newId), command)
   }
   // Interrupted in the target.

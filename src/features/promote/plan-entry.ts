@@ -4,15 +4,7 @@ import { fieldsOf, HubReferenceError, interruptedHistory, isCopy, isMarkedForOth
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import { readVersions, type SecretData } from '../../vault/index.ts'
 import { type Changes, differences, type Values } from '../../core/entries/content.ts'
-import {
-  type Entry,
-  isInSync,
-  isLive,
-  type Kind,
-  NOT_MOVED_HINT,
-  notMoved,
-  versionOf,
-} from '../../core/entries/entry.ts'
+import { type Entry, isInSync, isLive, type Kind, notMovedHint, notMoved, versionOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
 import { isEnvSecret } from '../../hub/env-secret.ts'
@@ -28,6 +20,7 @@ import { isFromVault, type ReusedField, reusedFields, targetValues, withTargetVa
 import { shape, type Shaped, withListedVariables } from './shape.ts'
 import { addressOfEntry, newestData, pathIn, type Side } from './side.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/formats/metadata-limits.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** One line of the promotion plan. Contains no values. */
 export interface PromotionStep {
@@ -112,7 +105,7 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
       `its path in ${to.environment} is already in use, either by another hub or by a copy of a shared entry`,
     )
   const misplaced = notMoved(to.hub, target, to.byAddress.get(addressOfEntry(target)) ?? [])
-  if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${NOT_MOVED_HINT}`)
+  if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${notMovedHint()}`)
   // If plenum.yaml defines the entry's whole value, the entry can be created without copying anything from the source.
   // Create it, so that a new environment gets all of its entries.
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
@@ -224,7 +217,11 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     )
   const opening = { source: inSource.version, target: follows, isOpen: true }
   if (metadataProblem(recordMark(from.environment, opening, { kept, entered })) !== undefined)
-    return idle(target, 'blocked', "the entered fields' names do not fit in Vault's metadata: use `plenum add` instead")
+    return idle(
+      target,
+      'blocked',
+      `the entered fields' names do not fit in Vault's metadata: use ${plenum('add')} instead`,
+    )
   const { versions, own } = await shapeFor(target, combined, present, promoting)
   const current = await recordAfterEdits(to, target, { record, present, kept })
   const found = dueVersions(versions, { version: follows, data: present, record: current })

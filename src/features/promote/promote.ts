@@ -38,6 +38,7 @@ import { pendingRenames } from './pending-renames.ts'
 import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
 import { askTargetValues, type TargetPrompts, warnOfReused } from './reused-values.ts'
 import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface PromoteOptions extends SideOptions {
   /** The entries and environment variables to promote, each as an id or as `variable:id`. Defaults to all entries. */
@@ -142,7 +143,7 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
     if (source !== undefined && target.declared === undefined && needsDeclaration(from.hub, source))
       warn(
         to.observer,
-        `${titleOf(target)} is not declared in this plenum.yaml, so \`plenum apply -e ${to.environment}\` will delete it`,
+        `${titleOf(target)} is not declared in this plenum.yaml, so ${plenum('apply', to.environment)} will delete it`,
         'merge the branch that declares the entry before the next apply',
       )
   }
@@ -201,7 +202,7 @@ async function selectEntries(
   throw new CommandError('entry-unknown', `entry ${visible(unknown.id)} not found in ${from.environment}`, {
     hint:
       nearest === undefined
-        ? `run \`plenum list -e ${from.environment}\` to see the available entries`
+        ? `run ${plenum('list', from.environment)} to see the available entries`
         : `did you mean ${visible(nearest)}?`,
   })
 }

@@ -12,6 +12,7 @@ import { fieldsOf } from '../../hub/index.ts'
 import type { PlannedEntry } from './plan-entry.ts'
 import type { Side } from './side.ts'
 import type { ReusedField } from './target-values.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface OfferedField extends Omit<ReusedField, 'isOffered'> {
   readonly kind: Kind
@@ -70,7 +71,7 @@ function checkedAnswer(
 }
 
 export function warnOfReused(work: readonly PlannedEntry[], from: string, { environment, observer }: Side): void {
-  const hint = `to give ${environment} its own value, promote in a terminal without --yes, or run \`plenum set NAME [FIELD] -e ${environment}\` afterwards. If plenum.yaml sets the value, add an override`
+  const hint = `to give ${environment} its own value, promote in a terminal without --yes, or run ${plenum('set NAME [FIELD]', environment)} afterwards. If plenum.yaml sets the value, add an override`
   for (const [is, what] of [
     ['isLoopback', `a loopback host from ${from}`],
     ['isSecret', `the same secret as ${from}`],

@@ -15,6 +15,7 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import { isSameVault, variablesFor } from './variables.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { translatePath } from '../../hub/index.ts'
+import { inEnvironment } from '../../base/system/selection.ts'
 
 export interface Side extends Session {
   /** All entries that the token can see, by path. */
@@ -60,27 +61,29 @@ export function withSide<T>(
       'specify environments that use different servers, namespaces or prefixes',
     )
   let saved: SavedSession | undefined
-  return withVault({
-    hub,
-    observer,
-    signal,
-    readOnly,
-    env: variablesFor(hub, all, env, (connection) => (saved = readSession(hub, { connection }))?.token),
-    enter: (endpoint) => saved && openClient(endpoint, sessionTokens(hub, endpoint, saved)),
-    async work(endpoint, client) {
-      const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
-      const survey = await entriesIn(session)
-      const unwritten = new Map([...survey.stored].filter(([, one]) => one?.currentVersion === 0))
-      const entries = new Map(survey.entries.map((entry) => [entry.path, entry]))
-      const hidden = hub.hub.entries
-        .filter(({ path }) => !entries.has(path))
-        .map((one) => declaredEntry(one, undefined))
-      const byAddress = new Map<Address, Entry[]>()
-      for (const entry of entries.values()) append(byAddress, addressOfEntry(entry), entry)
-      const copies = new Set(hub.hub.entries.flatMap((one) => one.copies ?? []))
-      return work({ ...session, entries, byAddress, copies, hidden, unwritten })
-    },
-  })
+  return inEnvironment(hub.environment, () =>
+    withVault({
+      hub,
+      observer,
+      signal,
+      readOnly,
+      env: variablesFor(hub, all, env, (connection) => (saved = readSession(hub, { connection }))?.token),
+      enter: (endpoint) => saved && openClient(endpoint, sessionTokens(hub, endpoint, saved)),
+      async work(endpoint, client) {
+        const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+        const survey = await entriesIn(session)
+        const unwritten = new Map([...survey.stored].filter(([, one]) => one?.currentVersion === 0))
+        const entries = new Map(survey.entries.map((entry) => [entry.path, entry]))
+        const hidden = hub.hub.entries
+          .filter(({ path }) => !entries.has(path))
+          .map((one) => declaredEntry(one, undefined))
+        const byAddress = new Map<Address, Entry[]>()
+        for (const entry of entries.values()) append(byAddress, addressOfEntry(entry), entry)
+        const copies = new Set(hub.hub.entries.flatMap((one) => one.copies ?? []))
+        return work({ ...session, entries, byAddress, copies, hidden, unwritten })
+      },
+    }),
+  )
 }
 
 async function entriesIn(session: Session): Promise<Pick<Survey, 'entries' | 'stored'>> {
@@ -93,7 +96,7 @@ async function entriesIn(session: Session): Promise<Pick<Survey, 'entries' | 'st
     if (cause instanceof VaultError && cause.code === 'vault-not-found')
       return { entries: hub.entries.map((one) => declaredEntry(one, undefined)), stored: new Map() }
     if (!(cause instanceof CommandError)) throw cause
-    throw inEnvironment(environment, cause)
+    throw namingEnvironment(environment, cause)
   }
 }
 
@@ -103,12 +106,12 @@ async function entriesIn(session: Session): Promise<Pick<Survey, 'entries' | 'st
  */
 export async function requireSeen(side: Side, isWanted: (entry: Entry) => boolean): Promise<void> {
   const first = side.hidden.find(isWanted)
-  if (first !== undefined) throw inEnvironment(side.environment, await denied(side, first, 'see'))
+  if (first !== undefined)
+    throw namingEnvironment(side.environment, await inEnvironment(side.environment, () => denied(side, first, 'see')))
 }
 
-function inEnvironment(environment: string, cause: CommandError): CommandError {
-  const hint = cause.hint?.replace('`plenum apply`', `\`plenum apply -e ${environment}\``) ?? ''
-  return new CommandError(cause.code, `${environment}: ${cause.message}`, { hint, cause })
+function namingEnvironment(environment: string, cause: CommandError): CommandError {
+  return new CommandError(cause.code, `${environment}: ${cause.message}`, { hint: cause.hint, cause })
 }
 
 /** Returns the path that an entry of `from` has in `to`. The two differ if the environments have different prefixes. */

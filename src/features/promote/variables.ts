@@ -11,6 +11,7 @@ import { readVaultEnvironment } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { proxyOf } from '../../vault/proxy.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Known = Pick<OpenHub, 'environment' | 'target'>
 type Remote = Extract<Known['target'], { kind: 'remote' }>
@@ -55,7 +56,7 @@ export function variablesFor(
     'environment-token-unclear',
     `refusing to send VAULT_TOKEN or ~/.vault-token to ${environment}: ${why}`,
     {
-      hint: `if the token is for ${environment}, set VAULT_ADDR=${target.address}\notherwise run \`plenum login -e ${environment}\`, or give the environment its own token in plenum.yaml: \`auth: { token: { env: NAME } }\``,
+      hint: `if the token is for ${environment}, set VAULT_ADDR=${target.address}\notherwise run ${plenum('login', environment)}, or give the environment its own token in plenum.yaml: \`auth: { token: { env: NAME } }\``,
       status: 2,
     },
   )

@@ -10,15 +10,20 @@ import { publishedSection } from '../../core/health/last-probe.ts'
 import { declarationsDigest } from '../../core/schedule/declarations.ts'
 import { changePublished } from '../../core/health/published.ts'
 import { WHOLE_HUB } from '../../hub/formats/entry-index.ts'
-import { type DatedSection, type StatusSection, withEnvironment } from '../../hub/formats/status-format.ts'
+import { type DatedSection, type StatusSection } from '../../hub/formats/status-format.ts'
 import type { Survey } from '../../core/entries/inventory.ts'
 import { readHubSections } from '../monitor/index.ts'
+import { withSelection } from '../../base/system/selection.ts'
 
 /** `survey` saves reading the entries again. @throws {VaultError} */
-export async function publishStatus(session: Session, survey: Survey | undefined): Promise<void> {
+export function publishStatus(session: Session, survey: Survey | undefined): Promise<void> {
+  return withSelection({ environment: session.environment }, () => publishSections(session, survey))
+}
+
+async function publishSections(session: Session, survey: Survey | undefined): Promise<void> {
   if ((await mayPublish(session, [WHOLE_HUB])).length === 0) return
   const at = Date.now()
-  const checked = withEnvironment(await readHubSections(session, survey), session.environment)
+  const checked = await readHubSections(session, survey)
   await changePublished(session, async ({ sections: stored, probes, maintenance: before }) => {
     const airflow = await publishedSection(createContext(session, { survey }), probes)
     const sections = [...mergeStatus(stored, checked, at), ...airflow]

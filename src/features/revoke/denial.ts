@@ -7,6 +7,7 @@ import type { WorkloadAnswer } from '../../core/probe/combine.ts'
 import { NONEXISTENT_ENTRY } from '../../core/verify/checks.ts'
 import { VERDICT } from '../../hub/formats/check-result.ts'
 import { attachPolicyHint, type HubRole } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Why a denial is not confirmed, and what to do about it. */
 export interface Doubt {
@@ -25,7 +26,7 @@ type Role = Pick<HubRole, 'name'>
 export function doubtsAboutDenial(role: Role, ids: readonly ProbedId[], { checks, answers }: AirflowReport): Doubt[] {
   const unasked = checks
     .filter(({ code, state }) => code === VERDICT && (state === 'not-checked' || state === 'problem'))
-    .map(({ message, hint }) => ({ message, hint: hint ?? 'run `plenum verify` to see why' }))
+    .map(({ message, hint }) => ({ message, hint: hint ?? `run ${plenum('verify')} to see why` }))
   const readers = answers.filter(({ backend }) => backend.isVault)
   if (unasked.length === 0 && readers.length === 0)
     return [

@@ -13,6 +13,7 @@ import { VaultError } from '../../vault/index.ts'
 import { blocksOf, type Policies } from './policies.ts'
 import type { Scope } from './scope.ts'
 import { isUser } from './subject.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const RECORD_TIMEOUT_MS = 5000
 
@@ -70,5 +71,5 @@ export async function recordRevocation(session: Session, of: string, policies: P
 }
 
 function gapOf({ message }: Error): string {
-  return `cannot use the record of active revocations (${message}). If another command wrote policies at the same time, a revocation may be lost: run \`plenum revoke\` to list them`
+  return `cannot use the record of active revocations (${message}). If another command wrote policies at the same time, a revocation may be lost: run ${plenum('revoke')} to list them`
 }

@@ -22,7 +22,8 @@ import { setHint } from '../../hub/external.ts'
 import { assembleData } from '../../hub/index.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
 import type { Replacement } from './replace.ts'
-import { fieldsWithRevokedValues, VALUES_NOT_RECORDED } from './values.ts'
+import { fieldsWithRevokedValues, valuesNotRecorded } from './values.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface EnvVarRevocation extends Pick<AccessOptions, 'approve'>, PreviewOptions {
   readonly of: string
@@ -46,7 +47,7 @@ export async function revokeEnvVar(
 ): Promise<RevokedEnvVar | undefined> {
   const { name, field, entry: declared } = variable
   if (declared.kind !== 'secret' || !declared.external)
-    throw servedFromError(session, variable, (entry) => `run \`plenum revoke ${entry}\` to revoke that entry`)
+    throw servedFromError(session, variable, (entry) => `run ${plenum(`revoke ${entry}`)} to revoke that entry`)
   const entry = await findEntry(session, `secret:${declared.id}`)
   const names = declared.envVars?.flatMap((one) => (one.field === field ? one.name : [])) ?? []
   const steps = [
@@ -102,5 +103,5 @@ async function removeValue(session: Session, entry: Entry, field: string): Promi
     await save()
     await mark()
   }
-  return recorded === 'hidden' ? [VALUES_NOT_RECORDED] : []
+  return recorded === 'hidden' ? [valuesNotRecorded()] : []
 }

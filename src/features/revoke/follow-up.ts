@@ -13,6 +13,7 @@ import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../.
 import { serverTime } from '../../vault/index.ts'
 import { type Replacement, replaceValues, rotationStep } from './replace.ts'
 import { isCalled, requireUnambiguous } from './subject.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type FollowUpOptions = Omit<AccessOptions, 'url'> & PreviewOptions
 
@@ -31,7 +32,7 @@ async function exposureCalled(session: Session, name: string): Promise<Exposure>
     'revocation-unknown',
     'no secrets are recorded as exposed to a host or person with this name',
     {
-      hint: `run \`plenum revoke NAME\` first. Recorded incidents: ${all.map(({ of }) => of).join(', ') || 'none'}`,
+      hint: `run ${plenum('revoke NAME')} first. Recorded incidents: ${all.map(({ of }) => of).join(', ') || 'none'}`,
     },
   )
 }

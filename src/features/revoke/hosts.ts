@@ -42,6 +42,7 @@ import { stepsLeft } from './follow-up.ts'
 import { type Replacement, replaceValues } from './replace.ts'
 import { needsAdministrator, readScope } from './scope.ts'
 import { requireUnambiguous } from './subject.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Host {
   readonly host: string
@@ -101,7 +102,7 @@ export async function hostsThatRenew(session: Session, roles: readonly string[])
   for (const login of roles.length === 0 ? [] : await listHostLogins(session)) {
     if ((await obtainableRoles(session, login)).some((name) => roles.includes(name)))
       warnings.push(
-        `host ${login.host} fetches new credentials for the revoked role once you lift the revocation${login.purpose === 'airflow' ? ', and Airflow then needs a restart' : ''}. If the leak is on that host, also run \`plenum revoke host:${login.host}\``,
+        `host ${login.host} fetches new credentials for the revoked role once you lift the revocation${login.purpose === 'airflow' ? ', and Airflow then needs a restart' : ''}. If the leak is on that host, also run ${plenum(`revoke host:${login.host}`)}`,
       )
   }
   return warnings
@@ -275,6 +276,6 @@ async function warnOfEarlierRevocation(session: Session, of: string): Promise<vo
   warn(
     session.observer,
     `${of} was already revoked at ${isoSecond(earlier.at)}: this also revokes a machine that has joined under that name since`,
-    `to replace what the earlier one could read, run \`plenum revoke ${of} --rotate\` instead`,
+    `to replace what the earlier one could read, run ${plenum(`revoke ${of} --rotate`)} instead`,
   )
 }

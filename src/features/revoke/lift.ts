@@ -29,6 +29,7 @@ import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { markBlocked } from '../../core/incidents/exposure.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import { envVarsNamed } from '../../hub/pages.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** An active revocation. Times are in Unix ms, by Vault's clock. */
 export interface Revocation {
@@ -87,7 +88,7 @@ async function revocationsOf(session: Session, read: Blocks): Promise<Revocation
     warn(
       session.observer,
       `cannot read the record of active revocations, so only the policies are used: ${read.unread.message}`,
-      'a revocation that stays in the record is restored by a later `plenum apply`',
+      `a revocation that stays in the record is restored by a later ${plenum('apply')}`,
     )
   const inForce = revocationsIn(read)
   const pending = await readPending(session)
@@ -125,7 +126,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       throw new CommandError('revocation-unknown', 'no revocation found with this name', {
         hint: variable
           ? `a revoked environment variable needs only a new value: ${setHint(session.hub, variable)}`
-          : 'run `plenum revoke` to list the active revocations',
+          : `run ${plenum('revoke')} to list the active revocations`,
       })
     const { of } = revocation
     const withdraw = {
@@ -229,12 +230,12 @@ async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
     warn(
       session.observer,
       `these values have not been replaced since they were revoked: ${abridged(left, 8)}`,
-      'replace leaked values with `plenum set` or `plenum rotate`',
+      `replace leaked values with ${plenum('set')} or ${plenum('rotate')}`,
     )
 }
 
 async function riskOf(session: Session, { of, safeAt }: Revocation, logins: readonly Login[]) {
-  const again = `run \`plenum revoke ${shellQuote(of)}\` again`
+  const again = `run ${plenum(`revoke ${shellQuote(of)}`)} again`
   if (safeAt === undefined)
     return {
       text: `some credentials of ${of} have not been revoked yet, and will work again if you lift the revocation`,
@@ -257,12 +258,14 @@ async function issuersOf(session: Session, logins: readonly Login[]): Promise<st
 async function issuerOf(hub: Session, login: Login): Promise<string[]> {
   const { kind, name } = login
   if (kind === 'platform') return []
-  if (kind === 'administrator') return [`plenum cluster harden --admin ${name}`]
+  if (kind === 'administrator') return [commandLine(`cluster harden --admin ${name}`)]
   if (kind === 'external') return [`vault write ${shellQuote(`auth/${login.mount}/users/${name}/password`)} password=-`]
   if (kind === 'person')
-    return (await readUserPolicies(hub.client, login, hub.signal)) === undefined ? [] : [`plenum people link ${name}`]
-  if (name === monitorRole(hub).name) return ['plenum monitor setup']
-  if (name === rotateRole(hub.hub).name) return ['plenum rotate --due --schedule systemd']
-  if (!timerRoles(hub).some((timer) => timer.name === name)) return ['plenum up']
-  return isConfined(hub.target) ? [] : ['plenum cluster harden']
+    return (await readUserPolicies(hub.client, login, hub.signal)) === undefined
+      ? []
+      : [commandLine(`people link ${name}`)]
+  if (name === monitorRole(hub).name) return [commandLine('monitor setup')]
+  if (name === rotateRole(hub.hub).name) return [commandLine('rotate --due --schedule systemd')]
+  if (!timerRoles(hub).some((timer) => timer.name === name)) return [commandLine('up')]
+  return isConfined(hub.target) ? [] : [commandLine('cluster harden')]
 }

@@ -20,7 +20,8 @@ import { hostCalled, hostRevocationStep } from './hosts.ts'
 import { readHubPolicies } from './policies.ts'
 import { blockAccess, blockingStepsOf } from './revoke.ts'
 import { readScope, type Scope } from './scope.ts'
-import { rememberValues, VALUES_NOT_RECORDED } from './values.ts'
+import { rememberValues, valuesNotRecorded } from './values.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Returns the steps that reapply a revocation. `of` says what was revoked, such as `role:ci`. The list is empty if
@@ -39,7 +40,7 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
     warn(
       observer,
       `${of} was revoked and has no value in this backup`,
-      'make sure that `plenum apply` does not write the leaked value back to Vault',
+      `make sure that ${plenum('apply')} does not write the leaked value back to Vault`,
     )
   if (scope.denials.length + scope.reach.length === 0) return []
   const take = async (): Promise<void> => {
@@ -55,13 +56,13 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
       )
     if (notEnded.length > 0)
       throw new CommandError('revocation-denied', `this token is not allowed to revoke ${notEnded.join(', ')}`)
-    if (!(await rememberValues(session, scope))) warn(observer, VALUES_NOT_RECORDED)
+    if (!(await rememberValues(session, scope))) warn(observer, valuesNotRecorded())
     for (const gap of scope.gaps) warn(observer, gap)
     if (scope.reach.length > 0 && scope.ending === undefined)
       warn(
         observer,
         `restoring the backup reverted these entries to their values from before ${of} was revoked: ${abridged(scope.reach.map(titleOf), 8)}`,
-        'replace these values before you lift the revocation; `plenum revoke NAME` lists them all and rotates the ones that have a rotation rule',
+        `replace these values before you lift the revocation; ${plenum('revoke NAME')} lists them all and rotates the ones that have a rotation rule`,
       )
   }
   return [{ says: [`revoke ${of}`, ...blockingStepsOf(session, scope)], take }]
@@ -97,6 +98,6 @@ async function scopeOf(session: Session, of: string): Promise<Scope | undefined>
   )
   if (left === undefined) return undefined
   throw new CommandError('revocation-unknown', `Vault has policy ${left}, which plenum.yaml no longer declares`, {
-    hint: 'run `plenum apply` to delete the policy',
+    hint: `run ${plenum('apply')} to delete the policy`,
   })
 }

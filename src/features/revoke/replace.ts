@@ -5,6 +5,7 @@ import { type EntryOptions, nameOf } from '../../core/entries/find.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { sourcesToUpdate } from './values.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Replacement {
   /** The entry as `kind:id`, such as `connection:broker`. */
@@ -57,13 +58,13 @@ async function replace(
   const rule = entry.declared?.rotate
   if (rule === undefined)
     return { state: 'by-hand', text: 'no rotation rule: if the value is secret, REPLACE IT YOURSELF' }
-  const call = `\`plenum rotate ${nameOf(hub, entry)} --after 0s\``
+  const call = plenum(`rotate ${nameOf(hub, entry)} --after 0s`)
   if (!rotatesAutomatically(entry)) return { state: 'by-hand', text: `REPLACE IT YOURSELF: ${call}` }
   if (isDrill) return { state: 'has-rule', text: `${rule.field} would be rotated (by: ${rule.by})` }
   const failed = (why: readonly string[]) =>
     ({
       state: 'failed',
-      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}. Alternatively, change the value in the database or service now, then store it with \`plenum set ${nameOf(hub, entry)}\``,
+      text: `NOT ROTATED: ${why.join('; ')}. The old value may still work. Fix the error and run ${call}. Alternatively, change the value in the database or service now, then store it with ${plenum(`set ${nameOf(hub, entry)}`)}`,
     }) as const
   const { rotateEntry } = await import('../rotate/index.ts')
   try {

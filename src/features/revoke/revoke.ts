@@ -35,7 +35,7 @@ import { markBlocked } from '../../core/incidents/exposure.ts'
 import type { HeldSecretId } from '../../core/incidents/held-secret-ids.ts'
 import type { NextStep } from '../../core/incidents/next-steps.ts'
 import { isUser, type Login } from './subject.ts'
-import { fieldsWithRevokedValues, rememberValues, VALUES_NOT_RECORDED } from './values.ts'
+import { fieldsWithRevokedValues, rememberValues, valuesNotRecorded } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
@@ -186,7 +186,7 @@ function withoutMetadata({ role, accessor, createdAt, issuer, machine, why }: He
 
 async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (scope.owned.length + scope.deleted.length === 0) return []
-  if (!(await rememberValues(session, scope))) return [VALUES_NOT_RECORDED]
+  if (!(await rememberValues(session, scope))) return [valuesNotRecorded()]
   const inForce = blocksOf(scope.policies).map(({ of }) => of)
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
   return others.length === 0

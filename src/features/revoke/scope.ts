@@ -27,7 +27,7 @@ import type { Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
-import { AS_ADMINISTRATOR, notChecked, readAdministrators } from '../../core/people/administrators.ts'
+import { asAdministrator, notChecked, readAdministrators } from '../../core/people/administrators.ts'
 import { uncheckedUsersGap } from '../../core/people/external.ts'
 import { checkExternalUser } from '../../core/people/external-user.ts'
 import { planLinkRemoval, planAdministratorRevocation } from '../people/index.ts'
@@ -46,6 +46,7 @@ import {
   type Subject,
 } from './subject.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface PolicyDenial {
   readonly policy: string
@@ -93,7 +94,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
       ? await planAdministratorRevocation(session, administrators, admin.name, auditLogs)
       : undefined
   const gaps = [...(adminRevocation?.gaps ?? [])]
-  if (administrators === 'hidden' && of.startsWith('person:')) gaps.push(`${notChecked(of)}; ${AS_ADMINISTRATOR}`)
+  if (administrators === 'hidden' && of.startsWith('person:')) gaps.push(`${notChecked(of)}; ${asAdministrator()}`)
   if (of.startsWith('person:')) {
     gaps.push(...uncheckedUsersGap(external))
     for (const user of external.holders) gaps.push(...(await checkExternalUser(session, user)))
@@ -112,7 +113,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   if (!logins.some(isUser))
     for (const other of issuable)
       gaps.push(
-        `the revoked role was able to issue credentials for another role: consider running \`plenum revoke ${labelOf(session, other)}\``,
+        `the revoked role was able to issue credentials for another role: consider running ${plenum(`revoke ${labelOf(session, other)}`)}`,
       )
 
   const [login] = logins

@@ -22,13 +22,14 @@ import { ENV_PREFIX } from '../../hub/env-var-name.ts'
 import { entryNamed, type Session } from '../../core/entries/find.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
-import { type Administrator, AS_ADMINISTRATOR, notChecked } from '../../core/people/administrators.ts'
+import { type Administrator, asAdministrator, notChecked } from '../../core/people/administrators.ts'
 import { type External, type ExternalHolder, readExternalUsers, uncheckedUsersGap } from '../../core/people/external.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { requireAdministrator } from '../../core/people/for-administrator.ts'
 import { jobPlatform } from '../../hub/access/job-account.ts'
 import { isTimerRole } from '../../hub/access/timers.ts'
 import type { Policies } from './policies.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * A role or user that can log in. A revocation is recorded in the policy named by `policy`. Every token of the role or
@@ -151,13 +152,13 @@ export async function findSubject(
   requireUnambiguous(found.map(({ of }) => of))
   if (found[0] !== undefined) return found[0]
   // Do not echo the name, because a user in a hurry may have pasted the leaked value itself.
-  const hint = `specify an id from \`plenum list\`, or one of: ${known.map(({ of }) => of).join(', ')}`
+  const hint = `specify an id from ${plenum('list')}, or one of: ${known.map(({ of }) => of).join(', ')}`
   const [, person] = /^person:([\w.-]+)$/.exec(name.toLowerCase()) ?? []
   if (person !== undefined && isConfined(session.target))
     await requireAdministrator(session, person, { kind: 'remove' })
   if (administrators === 'hidden' && !isConfined(session.target) && /^(?:person:)?[^:]*$/.test(name))
     throw new CommandError('people-needs-administrator', notChecked('this user'), {
-      hint: `${AS_ADMINISTRATOR}; or ${hint}`,
+      hint: `${asAdministrator()}; or ${hint}`,
     })
   for (const gap of uncheckedUsersGap(external)) warn(session.observer, gap, undefined, 'people-incomplete')
   throw new CommandError(

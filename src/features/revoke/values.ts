@@ -12,9 +12,10 @@ import { visible } from '../../base/sensitive/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { readSecret } from '../../vault/index.ts'
 import type { Scope } from './scope.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
-export const VALUES_NOT_RECORDED =
-  "this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, `plenum apply` could write it to Vault again"
+export const valuesNotRecorded = (): string =>
+  `this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, ${plenum('apply')} could write it to Vault again`
 
 /**
  * Records which values were revoked, so that `plenum apply` refuses to write them again. Returns false if the token

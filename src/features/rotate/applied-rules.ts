@@ -8,11 +8,12 @@ import { readCatalog, unlessDenied } from '../../core/apply/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { catalogFolder, type CatalogEntry, vaultNameOf } from '../../hub/index.ts'
 import { listSecrets } from '../../vault/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Ruled = Pick<CatalogEntry, 'kind' | 'id' | 'rotate'>
 
-const SCHEDULE =
-  'rerun `plenum rotate --due` with `--schedule kubernetes` and apply the generated manifests, or update the plenum-hub volume claim'
+const scheduleHint = (): string =>
+  `rerun ${plenum('rotate --due')} with \`--schedule kubernetes\` and apply the generated manifests, or update the plenum-hub volume claim`
 
 /**
  * Returns a problem if the job's rules differ from the applied rules or cannot be compared. Returns undefined if they
@@ -26,7 +27,7 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
       code: 'job-outdated',
       message:
         "cannot check whether this job's rotation rules are up to date: the job's token is not allowed to read the applied rules from Vault",
-      hint: `run \`plenum revoke\` to see whether the job's role is revoked. If it is not, ${SCHEDULE}`,
+      hint: `run ${plenum('revoke')} to see whether the job's role is revoked. If it is not, ${scheduleHint()}`,
     }
   const differing: string[] = []
   for (const name of names.filter((one) => !one.endsWith('/'))) {
@@ -37,8 +38,8 @@ export async function outdatedRules({ hub, client, mount, signal }: Session): Pr
   if (differing.length === 0) return undefined
   return {
     code: 'job-outdated',
-    message: `the rotation rules for ${visible(differing.join(', '))} differ between this job and the last \`plenum apply\``,
-    hint: `${SCHEDULE}. If the job has the newer rules, run \`plenum apply\` instead`,
+    message: `the rotation rules for ${visible(differing.join(', '))} differ between this job and the last ${plenum('apply')}`,
+    hint: `${scheduleHint()}. If the job has the newer rules, run ${plenum('apply')} instead`,
   }
 }
 

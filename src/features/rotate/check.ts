@@ -19,6 +19,7 @@ import { isTestedByHand, readSubject, ruleOf, type Subject, testAtProvider } fro
 import { requirePassingTest } from './connection-test.ts'
 import { markRestored } from './restored.ts'
 import { expiringFix, staleFix, untestedFix } from '../../core/rotation/hints.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface CheckOptions extends EntryOptions, PreviewOptions {
   /** The entries to check, each as an id or as `kind:id`. Defaults to every entry with a rotation rule. */
@@ -127,7 +128,7 @@ async function checkOne(
     if (!(error instanceof RejectedError)) throw error
     const fix =
       error instanceof BlockedError
-        ? `${error.fix}, then run \`plenum rotate --check ${name}\``
+        ? `${error.fix}, then run ${plenum(`rotate --check ${name}`)}`
         : staleFix(name, subject.rule)
     result = { status: 'stale', cause: null, reason: error.message, fix }
   }

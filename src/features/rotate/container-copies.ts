@@ -11,6 +11,7 @@ import { findCheckoutContainers } from '../../core/workloads/checkout-containers
 import { locationOf } from '../../core/workloads/location.ts'
 import { asConnection } from '../../hub/database-users.ts'
 import { type Subject, textsOf } from './subject.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /**
  * Refuses if a URL has this very login. Another copy only gets a warning, because a stock password may be equal by chance.
@@ -37,7 +38,7 @@ export async function checkContainerCopies(
   if (copies.length === 0) return
   const names = visible(abridged([...new Set(copies.map(([name]) => name))], 5))
   const text = `containers also have this password in ${names}, which would keep the old one`
-  const hint = `remove the variable and let the code use the ${entry.kind}, or add \`NAME: { ${entry.kind}: ${visible(entry.id)}, field: ${rule.field} }\` under env_vars and run \`plenum up\`. Then recreate the containers`
+  const hint = `remove the variable and let the code use the ${entry.kind}, or add \`NAME: { ${entry.kind}: ${visible(entry.id)}, field: ${rule.field} }\` under env_vars and run ${plenum('up')}. Then recreate the containers`
   // Airflow asks Vault before it reads the connection's own variable.
   const isLockedOut = copies.some(
     ([name, value]) => name !== connectionEnvName(entry.id) && value.reveal().includes(`://${login}:`),

@@ -14,6 +14,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import type { Values } from '../../core/entries/content.ts'
 import { type DeclaredEntry, type RotationRule, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
 import { isKeptInVault, SNOWFLAKE_KEY } from '../../hub/rotation-methods.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id'> & { readonly declared?: DeclaredEntry | undefined }
 
@@ -39,7 +40,7 @@ export function whyNoRule({ kind, id, declared }: Named, fields: Values): string
   const { key } = formOf(type)
   const path = storedName(key?.path, names)
   if (key !== undefined && path !== undefined && fields.get(path)?.reveal())
-    return `its key is a file on Airflow's machines. To rotate it, replace ${key.path} with ${key.field}, using \`plenum set ${visible(id)}\``
+    return `its key is a file on Airflow's machines. To rotate it, replace ${key.path} with ${key.field}, using ${plenum(`set ${visible(id)}`)}`
   const hasSecret = names.some((name) => isSecretField(type, splitFieldPath(name)))
   return hasSecret ? undefined : 'it stores no secret, so there is nothing to rotate'
 }

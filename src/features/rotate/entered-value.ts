@@ -9,6 +9,7 @@ import { titleOf } from '../../core/entries/entry.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
 import type { RotateOptions } from './outcome.ts'
 import type { Subject } from './subject.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface EnteredFields {
   readonly required: readonly string[]
@@ -45,7 +46,7 @@ export async function enterValues(subject: Subject, options: RotateOptions): Pro
   if (['password', key.passphrase].some((field) => text(entered, field).includes('PRIVATE KEY-----')))
     throw badValue(
       'this rule rotates a password or passphrase, but the new value is a private key',
-      `store the key with \`plenum set ${visible(entry.id)} ${key.field}\``,
+      `store the key with ${plenum(`set ${visible(entry.id)} ${key.field}`)}`,
     )
   if (asksEachField && optional.includes(key.passphrase)) {
     const problems = keyProblems(key, text(entered, required[0]), text(content.fields, key.passphrase))

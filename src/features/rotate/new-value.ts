@@ -19,6 +19,7 @@ import { type PasswordPolicy, ProviderError } from './model/rotator.ts'
 import { generateKey } from './model/snowflake-key.ts'
 import type { RotateOptions } from './outcome.ts'
 import { movesToKey, type Subject } from './subject.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface NewValueOptions extends RotateOptions {
   /** The database user that gets the new value. */
@@ -122,7 +123,7 @@ function requireKept(subject: Subject, fields: readonly string[]): void {
   const decided = fields.find((field) => !isKept(subject, field))
   if (decided !== undefined)
     throw badValue(
-      `the rotation also changes ${visible(decided)}, which the next \`plenum apply\` would undo`,
+      `the rotation also changes ${visible(decided)}, which the next ${plenum('apply')} would undo`,
       'declare that field as { prompt: … }, which keeps the value stored in Vault',
     )
 }

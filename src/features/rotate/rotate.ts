@@ -27,6 +27,7 @@ import { BlockedError, ProviderError, RejectedError, UnchangedError } from './mo
 import { rotatedFields } from './new-value.ts'
 import { warnOfPasswordReaders } from './password-readers.ts'
 import { entriesWithId } from '../../hub/pages.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
 const ABANDONED: RotationHalt = {
@@ -75,7 +76,7 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
     if (begin === 'due' && movesToKey(subject))
       return {
         status: 'needs-person',
-        notes: [`move it from its password to a key with \`plenum rotate ${nameOf(session, rotation)}\``],
+        notes: [`move it from its password to a key with ${plenum(`rotate ${nameOf(session, rotation)}`)}`],
       }
     await requireChangeable(session, subject.entry)
     if (movesToKey(subject)) await warnOfPasswordReaders(session, subject.entry)
@@ -138,16 +139,17 @@ export function rotateDue(hub: OpenHub, options: RotateOptions): Promise<Rotated
   return inChangeSession(hub, options, (session) => rotateDueIn(session, options), 'rotate')
 }
 
-const OUTDATED_POLICY = 'run `plenum apply` as the operator to give the rotation timer access to entries with new rules'
-const REVOKED =
-  "the timer's role has lost its access, possibly through `plenum revoke rotate`: run `plenum revoke` to list the revocations, and undo one with --lift"
+const outdatedPolicy = (): string =>
+  `run ${plenum('apply')} as the operator to give the rotation timer access to entries with new rules`
+const revokedHint = (): string =>
+  `the timer's role has lost its access, possibly through ${plenum('revoke rotate')}: run ${plenum('revoke')} to list the revocations, and undo one with --lift`
 
 /**
  * Returns the hint for a scheduled rotation that Vault denied. The cause is either an outdated policy or a revoked
  * role. To tell them apart, tries to read the entry's rotation record, which even an outdated policy allows.
  */
 async function deniedTimerHint(session: Session, entry: Pick<Rotation, 'kind' | 'id'>): Promise<string> {
-  return (await Journal.peek(session, entry)) === undefined ? REVOKED : OUTDATED_POLICY
+  return (await Journal.peek(session, entry)) === undefined ? revokedHint() : outdatedPolicy()
 }
 
 async function rotateDueIn(session: Session & PreviewOptions, options: RotateOptions): Promise<RotatedDue> {
@@ -273,7 +275,7 @@ async function withRotation(
         warn(
           session.observer,
           `the rotation of ${titleOf(entry)} stopped at stage ${stage}, so the ${visible(rule.field)} field may already have changed`,
-          `fix the error, then continue with \`plenum rotate ${nameOf(session, entry)}\``,
+          `fix the error, then continue with ${plenum(`rotate ${nameOf(session, entry)}`)}`,
         )
       throw error
     }
@@ -281,7 +283,7 @@ async function withRotation(
       hint:
         stage === undefined
           ? `${error instanceof UnchangedError ? 'the old password still works' : 'nothing was changed'}; ${error instanceof BlockedError ? error.fix : 'fix the error'}, and try again`
-          : `both the old and the new value are saved in Vault: run \`plenum rotate ${nameOf(session, entry)}\` to resume at stage ${stage}, or add --abandon to cancel the rotation`,
+          : `both the old and the new value are saved in Vault: run ${plenum(`rotate ${nameOf(session, entry)}`)} to resume at stage ${stage}, or add --abandon to cancel the rotation`,
     })
   }
 }

@@ -20,6 +20,7 @@ import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
 import { type Subject, textsOf } from './subject.ts'
 import { storedKey } from './model/snowflake-key.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Other {
   readonly title: string
@@ -119,7 +120,7 @@ async function readOthers(
       'entry-denied',
       `this token is not allowed to read ${titleOf(needed)}, which may use the same database user as ${titleOf(own)}`,
       {
-        hint: "run this command with the `operator` role. If this was a scheduled rotation, run `plenum apply` as the operator to update the timer's policy",
+        hint: `run this command with the \`operator\` role. If this was a scheduled rotation, run ${plenum('apply')} as the operator to update the timer's policy`,
       },
     )
   if (hidden.length > 0 && compared?.conflicts.has(own.path) === true)

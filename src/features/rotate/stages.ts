@@ -31,6 +31,7 @@ import { withLease } from '../../core/lease/lease.ts'
 import { envVarsOf, restartNotes } from '../../core/entries/restart-notes.ts'
 import { requireRevoked, testNewValue } from './connection-test.ts'
 import { newChange, requireRotatable, rotatedFields } from './new-value.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export type RotationHalt = Pick<Rotated, 'status' | 'notes'>
 
@@ -331,7 +332,7 @@ export class Stages {
   #needsManualStep(what: string, flag: string): RotationHalt {
     return {
       status: 'needs-person',
-      notes: [`${what} \`plenum rotate ${nameOf(this.#session, this.#subject.entry)}${flag}\``],
+      notes: [`${what} ${plenum(`rotate ${nameOf(this.#session, this.#subject.entry)}${flag}`)}`],
     }
   }
 }

@@ -11,6 +11,7 @@ import type { RotateOptions } from './outcome.ts'
 import { Readers } from './model/readers.ts'
 import type { OpenRotation } from '../../core/rotation/record.ts'
 import { IN_GRACE } from '../../core/rotation/waits.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 interface Waiting {
   readonly open: OpenRotation
@@ -45,7 +46,7 @@ export async function reasonsToWait(
   // In the audit log, a task's new lookup looks like a restart of the worker that still passes on the old value.
   if (envVars.length > 0)
     return [
-      `running programs keep the old ${envVars.join(', ')}: restart them until \`plenum status\` names none. This wait ends only with --after or retire_after`,
+      `running programs keep the old ${envVars.join(', ')}: restart them until ${plenum('status')} names none. This wait ends only with --after or retire_after`,
     ]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
   if (logs.length === 0) return [...recorded.filter((one) => one.endsWith(BEHIND)), NO_LOG]

@@ -34,6 +34,7 @@ import { denied } from '../../core/entries/refusals.ts'
 import { lacksKey, snowflakeRotator } from './model/snowflake.ts'
 import { kindOfAdmin } from '../../hub/rotation-admins.ts'
 import { asConnection } from '../../hub/database-users.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Subject {
   readonly entry: Entry
@@ -95,12 +96,14 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
   const hint = [
     action,
     ...lines.map((line) => `  ${line}`),
-    'then run `plenum apply` and repeat this command; `prompt` fields keep their current values in Vault',
+    `then run ${plenum('apply')} and repeat this command; \`prompt\` fields keep their current values in Vault`,
     ...(isWhole
       ? ['a clone with an empty Vault asks for each `prompt` field, so write out those that are not secret']
       : []),
     ...(hasOthers && !needsOverride
-      ? ['other environments may have different fields or ports: check `plenum plan -e NAME` before you apply to them']
+      ? [
+          `other environments may have different fields or ports: check ${plenum('plan', 'NAME')} before you apply to them`,
+        ]
       : []),
   ]
   throw noRule(hint.map(visible).join('\n'))
@@ -161,7 +164,7 @@ export function changesOf({ field, users }: RotationRule, { login, value, others
 
 export function changedMeanwhile(session: Session, entry: Entry, what: 'value' | 'rule'): CommandError {
   return new CommandError('rotation-changed', `the ${what} of ${titleOf(entry)} was changed during its rotation`, {
-    hint: `undo that change, or keep it by running \`plenum rotate ${nameOf(session, entry)} --abandon\``,
+    hint: `undo that change, or keep it by running ${plenum(`rotate ${nameOf(session, entry)} --abandon`)}`,
   })
 }
 
@@ -207,7 +210,7 @@ async function finishMark(session: Session, { entry, content }: Subject, rotated
 
 function unfinished(why: string): CommandError {
   return new CommandError('entry-unfinished', `the entry has the new value, but ${why}`, {
-    hint: 'run `plenum plan` to see what remains, then run this command again',
+    hint: `run ${plenum('plan')} to see what remains, then run this command again`,
   })
 }
 

@@ -8,6 +8,7 @@ import { writePrivateFile } from '../../base/system/private-files.ts'
 import { ENV_HEAD } from '../../core/env-files/env-text.ts'
 import { allowUnset, findService, type ServiceChoice } from './find-service.ts'
 import { type Variable, variablesOf } from '../../core/env-files/variables.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export async function readVariables(
   choice: ServiceChoice & { readonly out?: string | undefined },
@@ -24,7 +25,7 @@ export async function readVariables(
   await secrets.close()
   const variables = variablesOf(secrets.fields(), choice.prefix)
   for (const { name } of variables.filter(({ isFile }) => isFile))
-    warn(observer, `left out ${name}, because it names a temporary file`, 'start the program with `plenum exec`')
+    warn(observer, `left out ${name}, because it names a temporary file`, `start the program with ${plenum('exec')}`)
   return variables.filter(({ isFile }) => !isFile)
 }
 

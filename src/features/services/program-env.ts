@@ -9,6 +9,7 @@ import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { deliveryMark, withoutDelivered } from '../../core/runtime/delivered.ts'
 import { fitsVariable } from '../../hub/env-var-values.ts'
 import { label, type Variable, variablesOf } from '../../core/env-files/variables.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ProgramEnvOptions {
   readonly prefix?: string | undefined
@@ -108,7 +109,7 @@ function bytesOf(one: Variable): Buffer {
     'variable-unfit',
     `${label(one)} is declared as base64, but its value in Vault is not valid base64`,
     {
-      hint: 'run `plenum plan` to see whether it was changed outside Plenum',
+      hint: `run ${plenum('plan')} to see whether it was changed outside Plenum`,
     },
   )
 }

@@ -48,6 +48,7 @@ import { revertReasonsOfRow } from './reverts.ts'
 import { requireServedEnvironment } from './environment.ts'
 import type { SyncOptions } from './options.ts'
 import { SyncedObjects } from './objects.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface SessionOptions {
   readonly options: SyncOptions
@@ -225,7 +226,7 @@ export class Session {
     if (this.#hub.teams === undefined) return selection
     const where = this.#options.source.target.label
     const text = 'this entry does not belong to any project in plenum.yaml, so no team can read it from Vault'
-    const hint = 'declare it in a project with `external: true`, then run `plenum apply`'
+    const hint = `declare it in a project with \`external: true\`, then run ${plenum('apply')}`
     const assign = projectAssigner(rules)
     const lost = selection.entries.filter(({ kind, id }) => !this.#objects.assign(`${kind}:${id}`, assign(id, kind)))
     const findings = lost.map(

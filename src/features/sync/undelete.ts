@@ -23,6 +23,7 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import { addWritten } from '../../core/runtime/written.ts'
 import { SyncedObjects } from './objects.ts'
 import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface UndeleteOptions extends OperationOptions {
   /** The sync cycle to undo, identified by the time of its first deletion, or `last` for the last bulk deletion. */
@@ -68,7 +69,7 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       const kv = authoredMount(hub, client)
       const left = await mapBounded(restored, client.pace, (one) => syncCopies(kv, hub.hub.name, one))
       for (const path of left.flat())
-        warn(observer, `${path} was changed outside Plenum`, 'run `plenum plan` for details')
+        warn(observer, `${path} was changed outside Plenum`, `run ${plenum('plan')} for details`)
       return { ...found, isDone: true }
     },
   })

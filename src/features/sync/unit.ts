@@ -7,6 +7,7 @@ import { processEnvOf } from '../../core/runtime/process-env.ts'
 import type { ServiceJob } from '../../core/schedule/write.ts'
 import { databaseOf } from '../import/index.ts'
 import type { SyncOptions } from './options.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const DSN_VARIABLES = { '--dsn': 'PLENUM_IMPORT_DSN', '--write-dsn': 'PLENUM_IMPORT_WRITE_DSN' }
 /**
@@ -36,7 +37,7 @@ export async function describeSyncService(options: SyncOptions, argv: readonly s
   return {
     name: 'sync',
     summary: "Keep Vault in sync with Airflow's database",
-    login: { role: 'sync', fix: 'run `plenum up`' },
+    login: { role: 'sync', fix: `run ${plenum('up')}` },
     // The whole folder must be writable because SQLite creates its journal next to the database file.
     writable: options.bothWays === true && write.kind === 'sqlite' ? [dirname(resolve(write.path))] : [],
     reads: sockets,

@@ -23,6 +23,7 @@ import { failed, outcomeOf, type TestOutcome } from './model/result.ts'
 import type { Subject } from './model/subject.ts'
 import { callRefusal } from './model/workloads.ts'
 import { projectReading } from '../../core/entries/team-copies.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface TestOptions extends OperationOptions {
   /** Tests from this machine: with this interpreter's Airflow, or with only the built-in tests if false. */
@@ -35,10 +36,15 @@ export interface TestOptions extends OperationOptions {
 
 type HookAnswer = HookResult | 'not-found'
 
-const NOT_FOUND = outcomeOf(
-  'airflow',
-  failed('lookup', "Airflow's VaultBackend could not retrieve the connection", 'run `plenum why` to trace the lookup'),
-)
+const notFound = (): TestOutcome =>
+  outcomeOf(
+    'airflow',
+    failed(
+      'lookup',
+      "Airflow's VaultBackend could not retrieve the connection",
+      `run ${plenum('why')} to trace the lookup`,
+    ),
+  )
 
 export async function testFromHere(
   hub: OpenHub,
@@ -73,7 +79,7 @@ export async function testFromHere(
       const answer = answers?.get(one)
       const outcome =
         answer === 'not-found'
-          ? NOT_FOUND
+          ? notFound()
           : checkHookUsable(
               one.subject,
               await testOne(hub, one.subject, answer ?? skipped.get(one), refused.get(one), options),

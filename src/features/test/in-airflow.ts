@@ -31,6 +31,7 @@ import {
   workloadsFor,
   worstOf,
 } from './model/workloads.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface TestedInAirflow {
   /** Lacks the connections that no workload could test. */
@@ -200,7 +201,7 @@ async function testThroughApiServer(workload: Workload, planned: readonly Planne
     run.checks.push(
       notChecked(
         `${workload.name} leaves lookups to the API server, which could not be asked`,
-        'start the API server and include it in airflow_location; `plenum verify` shows the cause',
+        `start the API server and include it in airflow_location; ${plenum('verify')} shows the cause`,
       ),
     )
     return

@@ -19,6 +19,7 @@ import { type Subject, subjectOf } from './model/subject.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { isSharedWith, projectReading } from '../../core/entries/team-copies.ts'
 import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Selection {
   /** The IDs of the connections to test. Default: every connection visible to the user. */
@@ -93,7 +94,7 @@ async function connectionNamed(session: Session, name: string, project: string |
   if (entry.kind === 'connection') return entry
   throw usageError(
     `${titleOf(entry)} is not a connection`,
-    'only connections can be tested; run `plenum verify` to check that other entries can be read',
+    `only connections can be tested; run ${plenum('verify')} to check that other entries can be read`,
   )
 }
 
@@ -110,7 +111,7 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
     const isNew = entry.stored === undefined && entry.declared?.external === false
     return failure(isNew ? 'declared in plenum.yaml, but not applied to Vault yet' : message, hint)
   }
-  const why = `run \`plenum why ${nameOf(session, entry)}\` to trace the lookup`
+  const why = `run ${plenum(`why ${nameOf(session, entry)}`)} to trace the lookup`
   const project = projectReading(hub, entry)
   const reader = project === undefined ? centralReader(hub) : readerOfProject(hub, project)
   if (!lookupFoldersOf(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))

@@ -11,7 +11,6 @@ import { findUnwiredServices } from '../adopt/index.ts'
 import { readStatus } from '../monitor/index.ts'
 import { testConnections } from '../test/index.ts'
 import { declaredProjects } from './declared.ts'
-import { withEnvironment } from '../../hub/formats/status-format.ts'
 
 type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
 
@@ -60,10 +59,7 @@ const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name][
     z.strictObject({ readsValues: z.boolean() }),
     ({ readsValues }) =>
       async (hub, signal) =>
-        withEnvironment(
-          (await readStatus(hub, { signal, skipsValues: !readsValues, findUnwiredServices })).sections,
-          hub.environment,
-        ),
+        (await readStatus(hub, { signal, skipsValues: !readsValues, findUnwiredServices })).sections,
   ),
   declared: action(z.strictObject({}), () => declaredProjects),
   declarations: action(

@@ -19,6 +19,8 @@ import type { Vaults } from './environment-vault.ts'
 import { readBody } from './proxy.ts'
 import { refusal, type Reply } from './reply.ts'
 import type { ToLocal } from './route.ts'
+import { plenum } from '../../base/findings/command-line.ts'
+import { withSelection } from '../../base/system/selection.ts'
 
 export type LocalRoutes = (route: ToLocal, response: ServerResponse) => Promise<Reply>
 
@@ -59,9 +61,9 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
     running += 1
     // After the action is aborted, a database driver may keep running until its own timeout. The action counts towards
     // the concurrency limit until the driver finishes.
-    const done = vault
-      .use(async ({ hub }) => work(await reopenSignedIn({ ...hub, ...asVisitor }, signal), signal))
-      .finally(() => (running -= 1))
+    const done = withSelection({ environment }, () =>
+      vault.use(async ({ hub }) => work(await reopenSignedIn({ ...hub, ...asVisitor }, signal), signal)),
+    ).finally(() => (running -= 1))
     try {
       return { status: 200, body: JSON.stringify(await unlessAborted(done, signal)) }
     } catch (error) {
@@ -92,7 +94,7 @@ async function reopenSignedIn(hub: OpenHub, signal: AbortSignal): Promise<OpenHu
     'ui-hub-changed',
     `the Vault address, hub name, prefix or mount of ${hub.environment} has changed in plenum.yaml`,
     {
-      hint: 'restart `plenum ui`',
+      hint: `restart ${plenum('ui')}`,
     },
   )
 }

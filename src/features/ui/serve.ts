@@ -28,6 +28,7 @@ import { refreshIndexes } from './refresh.ts'
 import { refusal, type Reply, send } from './reply.ts'
 import { routeOf } from './route.ts'
 import { redirectSsoForm } from './sso-form.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ServeUiOptions extends UiAddressOptions {
   /** The folder with the web UI's files. Default: the files in this package. */
@@ -143,7 +144,7 @@ async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: type
       try {
         site.announcement = announce(hub, vaults, { origin, host: place.host, port })
       } catch (error) {
-        report('another `plenum ui` will not be able to find this instance', error)
+        report(`another ${plenum('ui')} will not be able to find this instance`, error)
       }
     },
     refreshIndexes: () => refreshIndexes(vaults, hub.environment, options).finally(() => (site.isPublishing = false)),

@@ -23,6 +23,7 @@ import { type Defined, hiddenWrites, joinUses, mayMatchId, type Needed, withEntr
 import { withoutSamples } from './samples.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { denied } from '../../core/entries/refusals.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface UsesOptions extends HubOptions {
   readonly id?: string | undefined
@@ -102,7 +103,7 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
         visible(
           `variable ${one.id} is written at ${abridged(places, 3)}, but tasks get Vault's value and never see the write`,
         ),
-        `to let DAGs own it, copy it to Airflow's database, then run \`plenum remove variable:${visible(one.id)}\``,
+        `to let DAGs own it, copy it to Airflow's database, then run ${plenum(`remove variable:${visible(one.id)}`)}`,
       )
   }
   return shown
@@ -165,7 +166,7 @@ function narrowed(report: UsesReport, name: string, hub: Hub | undefined): UsesR
       report.entries.map((one) => one.id),
     )
     throw new CommandError('entry-unknown', `no connection or variable named ${visible(name)} is used or defined`, {
-      hint: nearest === undefined ? 'run `plenum uses` to list all ids' : `did you mean ${visible(nearest)}?`,
+      hint: nearest === undefined ? `run ${plenum('uses')} to list all ids` : `did you mean ${visible(nearest)}?`,
     })
   }
   const isMeant = (text: string): boolean => entries.some((one) => `${text}:`.startsWith(`${one.kind} ${one.id}:`))

@@ -5,6 +5,8 @@
  * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. The deny rules
  * therefore use exact paths, or the same patterns as the rules that allow access.
  */
+import { plenum } from '../../base/findings/command-line.ts'
+
 export interface Denial {
   /** Random, and new each time the block is written. Missing if a script or an earlier release wrote the block. */
   readonly id?: string | undefined
@@ -94,8 +96,7 @@ function patternsIn(rules: string): string[] {
 }
 
 function denialFrom(head: string): Denial {
-  const message =
-    "one of the hub's policies contains a `plenum revoke` block in an unsupported format (expected format 1)"
+  const message = `one of the hub's policies contains a ${plenum('revoke')} block in an unsupported format (expected format 1)`
   let stored: Record<string, unknown> | null
   try {
     stored = JSON.parse(head) as typeof stored

@@ -3,6 +3,7 @@ import { namePrefix, ROLES } from './access-policies.ts'
 import type { Hub } from '../hub.ts'
 import { ownFolder } from '../layout.ts'
 import type { PolicyRule } from './policy-text.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 export const HOST_PURPOSES = ['airflow', 'maintenance', 'ci'] as const
 
@@ -63,7 +64,7 @@ export function inviteCommand({ purpose, host, environment, roles }: HostName & 
     maintenance: 'monitor invite',
     ci: `credentials invite ${roles?.[0]?.short ?? 'ci'}`,
   }[purpose]
-  return `plenum ${command} -e ${environment} --host ${host}`
+  return `${commandLine(command, environment)} --host ${host}`
 }
 
 export const hostRecordsFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/hosts`

@@ -7,6 +7,7 @@ import { spanText } from '../../base/text/span.ts'
 import { catalogFolder } from './catalog-format.ts'
 import { WHOLE_HUB } from './entry-index.ts'
 import { section, type StatusFinding, type StatusSection } from './status-format.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export const JOBS = ['backup', 'revocations', 'rotate', 'sync', 'renew'] as const
 export type JobName = (typeof JOBS)[number]
@@ -39,24 +40,29 @@ export interface Heartbeat {
 export const MISSED_BEATS = 4
 const MAX_CLOCK_SKEW_MS = 300_000
 
-const invite = (host: string): string =>
-  `run \`plenum monitor invite --host ${/^[\w.-]+$/.test(host) ? host : 'HOST'}\`, and pass the invitation to \`plenum monitor join\` there`
+const invite = (host: string, environment?: string): string =>
+  `run ${plenum(`monitor invite --host ${/^[\w.-]+$/.test(host) ? host : 'HOST'}`, environment)}, and pass the invitation to \`plenum monitor join\` there`
 
 /** Starts the digest of a service that runs in Kubernetes. The web UI has no other way to tell. */
 export const KUBERNETES_DIGEST = 'kubernetes:'
 /** Marks a digest of the pinned settings. The digests of earlier releases cover every entry, and cannot be compared. */
 export const PINNED_DIGEST = 'pinned:'
-export const REDEPLOY = 'run `plenum monitor manifests`, then apply the folder that it writes'
+export const redeployHint = (environment?: string): string =>
+  `run ${plenum('monitor manifests', environment)}, then apply the folder that it writes`
 
 const isInPod = (digest: string | undefined): boolean => digest?.startsWith(KUBERNETES_DIGEST) === true
-const update = (host: string, wanted: string | undefined): string => (isInPod(wanted) ? REDEPLOY : invite(host))
+const update = (host: string, wanted: string | undefined, environment?: string): string =>
+  isInPod(wanted) ? redeployHint(environment) : invite(host, environment)
 
-const FIRST_POD = `${REDEPLOY}; if you have, see whether its pod has started with \`kubectl get pods -A -l app.kubernetes.io/name=plenum\``
-export const UNSEEN: StatusFinding = {
+const firstPod = (environment?: string): string =>
+  `${redeployHint(environment)}; if you have, see whether its pod has started with \`kubectl get pods -A -l app.kubernetes.io/name=plenum\``
+export const UNSEEN: string =
+  "Airflow's logins and lookups are not monitored: the pod has neither Airflow's token nor an audit log"
+const unseen = (environment?: string): StatusFinding => ({
   state: 'note',
-  message: "Airflow's logins and lookups are not monitored: the pod has neither Airflow's token nor an audit log",
-  hint: 'run `plenum verify` to check them',
-}
+  message: UNSEEN,
+  hint: `run ${plenum('verify', environment)} to check them`,
+})
 
 export function heartbeatPath(hub: string): string {
   return `${catalogFolder(hub)}/${WHOLE_HUB}/maintenance`
@@ -91,6 +97,8 @@ function isResult(value: unknown): value is JobResult {
 export interface ExpectedDeclarations {
   readonly applied: string | undefined
   readonly checkout?: string | undefined
+  /** For the suggested commands. Default: the selected one. */
+  readonly environment?: string
 }
 
 export function maintenanceSection(
@@ -98,16 +106,17 @@ export function maintenanceSection(
   expected: ExpectedDeclarations,
   now: number,
 ): StatusSection {
+  const { environment } = expected
   if (beat === undefined) {
-    const hint = isInPod(expected.checkout ?? expected.applied) ? FIRST_POD : invite('HOST')
+    const hint = isInPod(expected.checkout ?? expected.applied) ? firstPod(environment) : invite('HOST', environment)
     return section('maintenance', null, [problem('no maintenance service has reported to Vault', hint)])
   }
   const jobs = JOBS.filter((job) => beat.jobs[job] !== undefined)
   const findings = [
-    ...silenceOf(beat, now),
+    ...silenceOf(beat, now, environment),
     ...outdatedOf(beat, expected),
     ...jobs.flatMap((job) => findingsOfJob(job, beat, now)),
-    ...(isInPod(beat.declarations) ? [UNSEEN] : []),
+    ...(isInPod(beat.declarations) ? [unseen(environment)] : []),
   ]
   return section('maintenance', `running on ${beat.host}: ${['monitor', ...jobs].join(', ')}`, findings)
 }
@@ -122,40 +131,46 @@ export function journalOn(host: string): string {
     : `run \`kubectl -n ${namespace} logs deployment/${name}\``
 }
 
-function startOn(host: string): string {
+function startOn(host: string, environment?: string): string {
   return host.includes('/')
     ? `check that its pod is running, and ${journalOn(host)}`
-    : `on ${host}, run \`systemctl start --all 'plenum-maintenance-*'\`; a new machine needs \`plenum monitor invite --host ${host}\``
+    : `on ${host}, run \`systemctl start --all 'plenum-maintenance-*'\`; a new machine needs ${plenum(`monitor invite --host ${host}`, environment)}`
 }
 
-function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number): StatusFinding[] {
-  if (isStopped) return [problem(`the service on ${host} stopped ${ago(at, now)}, so no job runs`, startOn(host))]
+function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number, environment?: string): StatusFinding[] {
+  if (isStopped)
+    return [problem(`the service on ${host} stopped ${ago(at, now)}, so no job runs`, startOn(host, environment))]
   if (now - at > MISSED_BEATS * intervalMs)
-    return [problem(`the last heartbeat came from ${host} ${ago(at, now)}, so no job runs`, startOn(host))]
+    return [problem(`the last heartbeat came from ${host} ${ago(at, now)}, so no job runs`, startOn(host, environment))]
   if (at - now > MAX_CLOCK_SKEW_MS)
     return [problem(`the heartbeat from ${host} is dated in the future`, 'compare the clocks of both machines')]
   return []
 }
 
-function outdatedOf({ host, declarations }: Heartbeat, { applied, checkout }: ExpectedDeclarations): StatusFinding[] {
+function outdatedOf(
+  { host, declarations }: Heartbeat,
+  { applied, checkout, environment }: ExpectedDeclarations,
+): StatusFinding[] {
   const isComparable = (digest: string): boolean =>
     digest.includes(PINNED_DIGEST) === declarations.includes(PINNED_DIGEST)
   if (!declarations.includes(PINNED_DIGEST) && !isComparable(checkout ?? applied ?? '')) {
     const message = `the service on ${host} runs an earlier release, which does not learn of new entries`
-    return [{ state: 'note', message, hint: `upgrade Plenum there, then ${update(host, checkout ?? applied)}` }]
+    return [
+      { state: 'note', message, hint: `upgrade Plenum there, then ${update(host, checkout ?? applied, environment)}` },
+    ]
   }
   if (applied !== undefined && isComparable(applied) && applied !== declarations)
     return [
       problem(
         `the service on ${host} has an outdated plenum.yaml: a rule, key or setting has changed`,
-        update(host, applied),
+        update(host, applied, environment),
       ),
     ]
   if (declarations !== (checkout ?? declarations))
     return [
       problem(
         `the plenum.yaml on ${host} differs from this checkout's`,
-        `update this checkout, or apply it and then ${update(host, checkout)}`,
+        `update this checkout, or apply it and then ${update(host, checkout, environment)}`,
       ),
     ]
   return []

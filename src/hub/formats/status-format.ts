@@ -5,7 +5,6 @@
  * Invariant: a section with findings is never `ok`, even if the stored JSON says that it is.
  */
 import { fieldsIn, parseRecord } from '../../base/json/record.ts'
-import { createHubFlagInserter } from '../../base/text/hub-flags.ts'
 import { catalogFolder } from './catalog-format.ts'
 import { WHOLE_HUB } from './entry-index.ts'
 
@@ -100,17 +99,4 @@ function isTime(value: unknown): value is number {
 function isFinding(value: unknown): value is StatusFinding {
   const { state, message, hint } = fieldsIn(value)
   return STATES.some((one) => one === state) && typeof message === 'string' && isTextOrNull(hint)
-}
-
-/** Adds `-e ENVIRONMENT` to the commands that the findings suggest, to match the terminal output of `plenum status`. */
-export function withEnvironment(sections: readonly StatusSection[], environment: string): StatusSection[] {
-  const calls = createHubFlagInserter({ environment })
-  return sections.map((one) => ({
-    ...one,
-    findings: one.findings.map(({ state, message, hint }) => ({
-      state,
-      message: calls(message),
-      hint: hint && calls(hint),
-    })),
-  }))
 }

@@ -3,6 +3,7 @@ import { wantsPlenumBackend } from '../../airflow/settings.ts'
 import { apiServerLogin } from '../access/platform-login.ts'
 import type { Hub, VaultTarget } from '../hub.ts'
 import type { RuleContext } from './rule.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export function checkAirflowWrites({ draft: { hub }, findings }: RuleContext): void {
   for (const [name, target] of hub.environments) {
@@ -13,7 +14,7 @@ export function checkAirflowWrites({ draft: { hub }, findings }: RuleContext): v
         {
           code: 'hub-airflow-writes',
           text: `Airflow cannot write to Vault ${why}`,
-          hint: "change that, or remove airflow_writes and copy the edits from Airflow's UI with `plenum sync`",
+          hint: `change that, or remove airflow_writes and copy the edits from Airflow's UI with ${plenum('sync')}`,
         },
       )
   }
@@ -26,7 +27,7 @@ export function obstacleToWriting({ teams, airflow }: Hub, target: VaultTarget):
     return target.airflowAuth && apiServerLogin(target.airflowAuth)
       ? undefined
       : "unless airflow_auth lists the API server's own service account, whose name must end in api-server or webserver"
-  if (airflow.compose !== true) return 'outside a compose project or a Helm chart that `plenum adopt` has set up'
+  if (airflow.compose !== true) return `outside a compose project or a Helm chart that ${plenum('adopt')} has set up`
   const hasOtherLogin = target.agent?.ports['airflow'] ?? (target.kind === 'remote' ? target.airflowAuth : undefined)
   return hasOtherLogin === undefined ? undefined : 'unless it logs in with its own AppRole credentials'
 }

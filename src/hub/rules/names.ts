@@ -12,6 +12,7 @@ import type { RuleContext } from './rule.ts'
 import { isMapping, valueAt } from '../value.ts'
 import { metadataTextProblem } from '../formats/metadata-limits.ts'
 import { declaredName } from '../prefix.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,62}$/
 
@@ -49,7 +50,7 @@ export function checkNames({ draft, document, findings }: RuleContext): void {
   }
   const written = valueAt(document.plain ?? null, ['projects'])
   if (isMapping(written) && Object.keys(written).length === 0)
-    findings.warning({ path: ['projects'], on: 'key' }, NO_PROJECTS)
+    findings.warning({ path: ['projects'], on: 'key' }, noProjects())
 }
 
 const EMPTY_PROJECT: Complaint = {
@@ -58,11 +59,11 @@ const EMPTY_PROJECT: Complaint = {
   hint: 'add connections, variables or secrets, or remove the project',
 }
 
-const NO_PROJECTS: Complaint = {
+const noProjects = (): Complaint => ({
   code: 'hub-no-projects',
   text: 'the hub has no projects',
-  hint: 'run `plenum add` to create a project with its first connection or variable',
-}
+  hint: `run ${plenum('add')} to create a project with its first connection or variable`,
+})
 
 function nameComplaint(what: string, name: string): Complaint | undefined {
   if (NAME.test(name)) return undefined

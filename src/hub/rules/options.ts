@@ -6,6 +6,7 @@ import { SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
 import type { DraftEntry } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The options that configure the secrets backend, and therefore cannot be read from it. */
 const BACKEND_OPTIONS: ReadonlySet<string> = new Set(['secrets.backend_kwargs', 'workers.secrets_backend_kwargs'])
@@ -15,21 +16,21 @@ export function checkOptions({ draft, findings }: RuleContext): void {
   for (const [option, secret] of draft.hub.airflow.options) {
     const path = ['airflow', 'options', option]
     if (!/^[a-z][a-z0-9_]*\.[a-z][a-z0-9_]*$/.test(option)) findings.error({ path, on: 'key' }, MALFORMED)
-    else if (BACKEND_OPTIONS.has(option)) findings.error({ path, on: 'key' }, CIRCULAR)
-    else if (!SENSITIVE_OPTIONS.has(option)) findings.warning({ path, on: 'key' }, UNKNOWN)
+    else if (BACKEND_OPTIONS.has(option)) findings.error({ path, on: 'key' }, circular())
+    else if (!SENSITIVE_OPTIONS.has(option)) findings.warning({ path, on: 'key' }, unknown())
     const complaint = secretComplaint(secrets.get(secret))
     if (complaint !== undefined) findings.error({ path, on: 'value' }, complaint)
   }
   const { uiUrl } = draft.hub.airflow
   if (uiUrl !== undefined && !/^https?:\/\/[\w.:[\]-]+\/?$/.test(uiUrl))
-    findings.error({ path: ['airflow', 'ui_url'], on: 'value' }, NO_ORIGIN)
+    findings.error({ path: ['airflow', 'ui_url'], on: 'value' }, noOrigin())
 }
 
-const NO_ORIGIN: Complaint = {
+const noOrigin = (): Complaint => ({
   code: 'hub-option',
   text: 'expected an http or https address without a path',
-  hint: 'use the same URL as for `plenum ui --url`, such as https://plenum.example.com',
-}
+  hint: `use the same URL as for ${plenum('ui --url')}, such as https://plenum.example.com`,
+})
 
 function secretComplaint(secret: DraftEntry | undefined): Complaint | undefined {
   if (secret === undefined) {
@@ -53,14 +54,14 @@ const MALFORMED: Complaint = {
   hint: 'use <section>.<name>, for example core.fernet_key',
 }
 
-const CIRCULAR: Complaint = {
+const circular = (): Complaint => ({
   code: 'hub-option',
   text: 'this option cannot be stored in Vault, because Airflow needs it to connect to Vault',
-  hint: 'remove the option from airflow.options (`plenum up` writes this setting to a file)',
-}
+  hint: `remove the option from airflow.options (${plenum('up')} writes this setting to a file)`,
+})
 
-const UNKNOWN: Complaint = {
+const unknown = (): Complaint => ({
   code: 'hub-option',
   text: 'Airflow may ignore this option: it reads only sensitive options from Vault, and this option is not known to be sensitive',
-  hint: 'run `plenum verify --airflow` to check whether Airflow reads the option',
-}
+  hint: `run ${plenum('verify --airflow')} to check whether Airflow reads the option`,
+})

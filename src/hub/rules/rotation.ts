@@ -13,6 +13,7 @@ import { groupBy } from '../../base/collections/groups.ts'
 import { findProject } from '../layout.ts'
 import { fieldsKeptByRule, isKeptInVault, SNOWFLAKE_TARGET } from '../rotation-methods.ts'
 import { isAdminOf, isAdminSecret } from '../rotation-admins.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 const entriesById = derived(({ entries }: Hub) => groupBy(entries, ({ id }) => id))
 
@@ -76,7 +77,7 @@ function rotatedValueProblem(
   if (external)
     return [
       'cannot rotate an external entry, because its value is set outside plenum.yaml',
-      'replace `external: true` with the fields of the entry. To see them, remove the rule and run `plenum rotate ID`',
+      `replace \`external: true\` with the fields of the entry. To see them, remove the rule and run ${plenum('rotate ID')}`,
     ]
   if (!rotated.every((one) => fields.has(one) || fieldsKeptByRule(entry).includes(one)))
     return [
@@ -87,7 +88,7 @@ function rotatedValueProblem(
   const decided = changing.find((one) => !isKeptInVault(entry, one))
   if (decided !== undefined)
     return [
-      `after a rotation, the next \`plenum apply\` would restore the old value of the ${decided} field`,
+      `after a rotation, the next ${plenum('apply')} would restore the old value of the ${decided} field`,
       'declare the field as { prompt: … }, which keeps the value stored in Vault',
     ]
   if (hub.airflow.options.get('core.fernet_key') === id)
@@ -111,7 +112,7 @@ function snowflakeProblem({ kind, fields }: DeclaredEntry, { by, field, users }:
   if (kind !== 'connection' || fields.has('uri') || fields.has('extra') || !field.endsWith('private_key_content'))
     return [
       '`by: snowflake` can only rotate the private key of a connection whose fields are declared one by one',
-      'remove the rule, and run `plenum rotate ID` to see the declaration',
+      `remove the rule, and run ${plenum('rotate ID')} to see the declaration`,
     ]
   return users.length > 1 ? ['`by: snowflake` takes one user', 'a Snowflake user has two keys to alternate'] : undefined
 }

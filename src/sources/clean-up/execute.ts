@@ -15,6 +15,7 @@ import { cleaned } from './restore.ts'
 import { readAllRows, RowIndex, type RowStore } from './rows.ts'
 import { type RecordedFile, recordOf, type RecordOptions, type UndoRecord } from './undo-record.ts'
 import { advanceUndo, readUndo, type UndoIndex, type UndoState, type UndoStore, writeUndo } from './undo-store.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface FinishPorts {
   readonly store: UndoStore
@@ -142,7 +143,7 @@ export async function requireSameDatabase(
     'finish-other-database',
     `the rows in undo record ${index.id} came from ${whose}, not from ${here.label}`,
     {
-      hint: `specify the database that the rows came from, or choose another undo record (\`plenum import undo list\` shows each record's database). If this is the same database after a move or restore, pass --restored`,
+      hint: `specify the database that the rows came from, or choose another undo record (${plenum('import undo list')} shows each record's database). If this is the same database after a move or restore, pass --restored`,
     },
   )
 }

@@ -30,6 +30,7 @@ import { editorOf, instruction } from './places.ts'
 import { stillReadOf } from './readers.ts'
 import { type RowEdit, RowIndex, rowEdit } from './rows.ts'
 import { planTexts } from './text-plan.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** Returns the absolute paths of the files that a clean-up of these entries may edit. */
 export function filesToEdit(entries: readonly ImportedEntry[]): string[] {
@@ -127,7 +128,7 @@ function planRows(
       imported.of(reading.found) === imported.at(one.origin)
     if (!isSame) return leave('changed', 'the row changed after it was imported: import it again')
     if ((row.unreadable ?? []).length > 0)
-      return leave('kept', 'the row contains binary data, which `plenum import undo` would be unable to restore')
+      return leave('kept', `the row contains binary data, which ${plenum('import undo')} would be unable to restore`)
     return [rowEdit(row, one.entry.id, one.origin.where, rows.becomes(row))]
   })
   return { rows: edits, left }

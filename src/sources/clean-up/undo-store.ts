@@ -29,6 +29,7 @@ import { FinishError } from './errors.ts'
 import { decodeRecord, encodeRecord, type UndoRecord } from './undo-record.ts'
 import { isJsonObject, parseJsonText } from '../../airflow/index.ts'
 import { isCount, isStrings } from '../../base/json/record.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface UndoStore {
   readonly client: VaultClient
@@ -186,7 +187,7 @@ export async function forgetUndo(store: UndoStore, id: string, signal?: AbortSig
 
 function unknown(store: UndoStore, id: string): FinishError {
   return new FinishError('finish-undo-unknown', `undo record ${id} not found in the hub ${store.hub}`, {
-    hint: 'run `plenum import undo list` to list the undo records',
+    hint: `run ${plenum('import undo list')} to list the undo records`,
   })
 }
 

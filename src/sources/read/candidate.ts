@@ -33,6 +33,7 @@ import {
   type SelectOptions,
 } from './selection.ts'
 import type { Speller, Spelling } from './spelling.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** The Vault entry that receives an imported value. The value becomes either the whole entry or one of its fields. */
 export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
@@ -293,7 +294,7 @@ function placeName(found: FoundEntry, spellings: Spellings, options: EvaluateEnt
     return skipEnvVar(found, 'the name is reserved or invalid', 'set it where the program starts')
   // Every clone would be asked for a value that nobody has.
   if (isNew && found.data.reveal()['value'] === '')
-    return skipEnvVar(found, 'the line has no value', `once it has one, run \`plenum set ${found.id}\``)
+    return skipEnvVar(found, 'the line has no value', `once it has one, run ${plenum(`set ${found.id}`)}`)
   const secret = isNew ? options.envSecretFor(home.project, { name: found.id }) : ENV_SECRET
   const targets = [{ ...home, id: `${home.project}/${secret}`, notes: [] }] as const
   const field = { kind: 'secret', targets, field: found.id, data: found.data, found } as const

@@ -8,6 +8,7 @@
  */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
 import type { Finding, FoundEntry, Note } from './found.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export function keptTypeNotes(type: string): readonly Note[] {
   if (normalizeConnType(type) === type) return []
@@ -21,6 +22,6 @@ export function typeWarnings({ kind, id, data, origin }: FoundEntry): readonly F
   if (kind !== 'connection' || typeof type !== 'string' || !/\s/.test(type)) return []
   const text =
     'conn_type contains whitespace, so Airflow fails with "Unknown hook type"; Plenum does not change the type'
-  const hint = 'remove the whitespace in the source, or after the import with `plenum set`'
+  const hint = `remove the whitespace in the source, or after the import with ${plenum('set')}`
   return [{ severity: 'warning', code: 'import-conn-type', where: origin.where, id, text, hint }]
 }

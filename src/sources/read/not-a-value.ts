@@ -5,7 +5,7 @@
  * A deployment tool normally replaces the placeholder with the real value. If the placeholder were imported, Airflow
  * would use it as the value, because Airflow checks Vault first.
  */
-import { findStandIn, isSecretName, type StandIn, TEMPLATE, VARIABLE_REFERENCE } from '../../airflow/detect/index.ts'
+import { findStandIn, isSecretName, type StandIn, template, variableReference } from '../../airflow/detect/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import type { Finding, FoundEntry } from './found.ts'
 
@@ -54,13 +54,13 @@ function placeholderOf({ kind, id, data, origin }: FoundEntry): StandIn | undefi
     return undefined
   const reference =
     origin.source === 'helm' ? /^\$\{\w+\}$|\$\{[A-Z_][A-Z\d_]*(?::?[-=][^{}]{0,200})?\}/ : /^\$\{\w+\}$/
-  if (stringsIn(data.reveal()).some((text) => reference.test(text))) return VARIABLE_REFERENCE
+  if (stringsIn(data.reveal()).some((text) => reference.test(text))) return variableReference()
   const { extra, ...fields } = data.reveal()
   const extras = Object.entries(extra ?? {}).flatMap(([name, value]: [string, Json]) =>
     isSecretName(name) ? [value] : [],
   )
   const credentials = kind === 'connection' || isSecretName(id) ? stringsIn([fields, extras]) : []
-  return credentials.some((text) => /^\{\{.*\}\}$/.test(text)) ? TEMPLATE : undefined
+  return credentials.some((text) => /^\{\{.*\}\}$/.test(text)) ? template() : undefined
 }
 
 export function stringsIn(value: Json): readonly string[] {

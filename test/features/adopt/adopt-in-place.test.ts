@@ -101,7 +101,7 @@ it.each(Object.entries(LAYOUTS))('declares the entries of %s, and touches nothin
   const { cwd, name, plenum, adopt, hub } = open(layout(kwargsOf(mount)))
   const before = filesOf(cwd)
   const plain = await plenum('adopt --yes')
-  expect(plain.text).toMatch(/adopt-reads-vault[^]*plenum adopt -e prod --vault-address URL/)
+  expect(plain.text).toMatch(/adopt-reads-vault[^]*plenum adopt --vault-address URL -e prod/)
   expect(filesOf(cwd)).toEqual(before)
 
   const adopted = await adopt()

@@ -55,7 +55,7 @@ it("changes nothing for -e prod in a developer's folder", async () => {
   for (const cwd of [own, project(asReleased(files))]) {
     const before = filesOf(cwd)
     const { status, stderr } = await runPlenum(['adopt', '-e', 'prod', '--yes'], { cwd, env })
-    expect(stderr).toMatch(/containers read dev[^]*plenum up -e prod --switch/)
+    expect(stderr).toMatch(/containers read dev[^]*plenum up --switch -e prod/)
     expect([status, filesOf(cwd)]).toEqual([1, before])
   }
   expect(readlinkSync(join(own, '.plenum/compose/airflow'))).toContain('/dev/')

@@ -14,6 +14,7 @@ import { findMoved, findRunning } from './running.ts'
 import { isAlive } from '../../../base/system/proc.ts'
 import { asTemporary } from './temporary-server.ts'
 import { inTurn, isOthersTurn } from './turn.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const STOP_MS = 15_000
 
@@ -85,7 +86,9 @@ function requireStore({ hub: open, needsStore, observer }: HoldOptions): void {
   checkEmbeddedStore(open, observer)
   const { message, hint } = notRunning(open)
   const hints = [
-    isNamed ? 'nothing is stored on this machine yet: start with `plenum add`, `plenum run` or `plenum up`' : hint,
+    isNamed
+      ? `nothing is stored on this machine yet: start with ${plenum('add')}, ${plenum('run')} or ${plenum('up')}`
+      : hint,
     ...(others.length === 0 ? [] : [`to use another environment, pass ${others.join(' or ')}`]),
   ]
   throw new CommandError('embedded-not-running', message, { hint: hints.join('\n') })

@@ -25,6 +25,7 @@ import {
   updateStoreConsent,
 } from '../store-location.ts'
 import { findStores } from '../stores.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface MissingStore {
   readonly code: 'store-vanished' | 'store-elsewhere'
@@ -52,7 +53,7 @@ export function findEmbeddedLoss(open: OpenHub): MissingStore | undefined {
   const elsewhere = known.find(({ folder }) =>
     hasStore(runFolder(hub.folder, environment, findStores(folder, []).first, folder).home),
   )
-  const startOver = 'to start with an empty store, run `plenum init --new-store`'
+  const startOver = `to start with an empty store, run ${plenum('init --new-store')}`
   if (elsewhere !== undefined)
     return {
       code: 'store-elsewhere',
@@ -84,7 +85,7 @@ export function findEmbeddedLoss(open: OpenHub): MissingStore | undefined {
       stored.filter(({ external }) => !external),
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
-    `to restore a backup, run \`plenum down\`, then \`plenum backup restore --from LOCATION --identity KEY_FILE --overwrite\` (requires ${config.unsealKey(storeId)})`,
+    `to restore a backup, run ${plenum('down')}, then ${plenum('backup restore --from LOCATION --identity KEY_FILE --overwrite')} (requires ${config.unsealKey(storeId)})`,
     `if you are asked to choose a backup, specify the newest one with store ID ${storeId.slice(0, 8)}`,
     ...(isError ? [startOver] : []),
   ]
@@ -157,15 +158,15 @@ export function findUnmovedStore(open: OpenHub): { readonly message: string; rea
   const { name, folder, named } = location
   return {
     message: `plenum.yaml specifies the store ${name}, but the data is still in ${shown(folder)}`,
-    hint: existsSync(named) ? twoStoresHint(open) : 'run `plenum init` to move the data out of the work tree',
+    hint: existsSync(named) ? twoStoresHint(open) : `run ${plenum('init')} to move the data out of the work tree`,
   }
 }
 
 export function twoStoresHint({ hub, run }: OpenHub): string {
   return [
     'to keep both stores, set `store` in plenum.yaml to another name',
-    `to add this folder's new values to the named store, merge this branch in that store's checkout and run \`plenum up --from ${shellQuote(hub.folder)}\` there`,
-    `to use the named store here, run \`plenum down\`, move ${shown(run.path)} out of this folder and run \`plenum up\``,
+    `to add this folder's new values to the named store, merge this branch in that store's checkout and run ${plenum(`up --from ${shellQuote(hub.folder)}`)} there`,
+    `to use the named store here, run ${plenum('down')}, move ${shown(run.path)} out of this folder and run ${plenum('up')}`,
   ].join('\n')
 }
 

@@ -14,6 +14,7 @@ import { writePrivateFile } from '../../../base/system/private-files.ts'
 import type { RunFolder } from '../run-folder.ts'
 import { type Observer, warn } from '../observer.ts'
 import { MAX_RECORD_SIZE, readStoredText } from '../../../base/text/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const DEFAULT_PORT = 8200
 const LAST_PORT = 65_535
@@ -38,7 +39,7 @@ export async function settlePort(hub: OpenHub, named: number | undefined, observ
     warn(
       observer,
       `environment ${hub.environment} used to share a server with environment ${first}. Now ${hub.environment} gets its own server at ${addressAt(port)}, with a copy of all secrets`,
-      `run \`plenum up -e ${hub.environment}\` to update Airflow's settings, then restart Airflow; give the new address to any other clients of this environment`,
+      `run ${plenum('up', hub.environment)} to update Airflow's settings, then restart Airflow; give the new address to any other clients of this environment`,
     )
   return port
 }

@@ -1,9 +1,10 @@
 /** Chooses and checks a store's loopback port. The port changes only if the user asks. */
 import { CommandError } from '../../../base/findings/failure.ts'
 import type { ConfigFolder } from '../config-folder.ts'
-import { commandLineFor, type OpenHub } from '../open-hub.ts'
+import { type OpenHub } from '../open-hub.ts'
 import { canListen, findStablePorts } from '../embedded/ports.ts'
 import { listStoreRecords } from './store.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Returns a free port that no other store has, running or not. */
 export async function unusedPort(
@@ -18,6 +19,6 @@ export async function unusedPort(
 export async function requireServicePort(hub: OpenHub, port: number): Promise<void> {
   if (await canListen(port)) return
   throw new CommandError('listen-port-taken', `cannot start the OpenBao service: port ${port} is in use`, {
-    hint: `stop the program that uses it, or move the service to a free port with \`${commandLineFor('up --port 0', hub)}\``,
+    hint: `stop the program that uses it, or move the service to a free port with ${plenum('up --port 0', hub.environment)}`,
   })
 }

@@ -7,7 +7,7 @@ import { MAX_FILE_SIZE, readStoredRecord } from '../../../base/text/index.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { realPath } from '../../../base/system/programs.ts'
 import { isOnlyInStore, type MissingStore } from '../embedded/missing-store.ts'
-import { commandLineFor, type OpenHub } from '../open-hub.ts'
+import { type OpenHub } from '../open-hub.ts'
 import { DATA_FILES } from './definition.ts'
 import { storeInServiceFile } from './files.ts'
 import {
@@ -18,6 +18,7 @@ import {
   serviceRecords,
   type StoreRecord,
 } from './store.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 /** @throws {CommandError} */
 export function checkServiceStore(hub: OpenHub): void {
@@ -31,7 +32,7 @@ export function requireOwnStore(hub: OpenHub): void {
   const other = findOthersStore(hub)
   if (other === undefined) return
   throw new CommandError('store-untrusted', describeOthersStore(other), {
-    hint: `to move the store to this folder, run \`${commandLineFor('up', hub)}\` (pass --trust when not running in a terminal)\n${startOver(hub)}`,
+    hint: `to move the store to this folder, run ${plenum('up', hub.environment)} (pass --trust when not running in a terminal)\n${startOver(hub)}`,
   })
 }
 
@@ -72,7 +73,7 @@ export function findServiceLoss(hub: OpenHub): MissingStore | undefined {
   if (hasData && hasKey && record !== undefined) return undefined
   const [what, where] = hasData ? (hasKey ? ['record', serviceRecords(hub)] : ['key', sealKey]) : ['data', raft]
   const restore = (from: string): string =>
-    `to restore a backup, run \`${commandLineFor('backup restore', hub)} --from ${shellQuote(from)} --identity KEY_FILE --overwrite\``
+    `to restore a backup, run \`${commandLine('backup restore', hub.environment)} --from ${shellQuote(from)} --identity KEY_FILE --overwrite\``
   return {
     code: 'store-vanished',
     message: `the ${what} of the store for ${hub.environment} is missing from ${where}`,
@@ -102,5 +103,5 @@ function backupLocations(hub: OpenHub): string[] {
 }
 
 function startOver(hub: OpenHub): string {
-  return `to start with an empty store, run \`${commandLineFor('init --new-store', hub)}\``
+  return `to start with an empty store, run ${plenum('init --new-store', hub.environment)}`
 }

@@ -10,7 +10,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../../base/text/index.ts'
 import { health, newPace, noToken, type TokenProvider, VaultClient, VaultError } from '../../../vault/index.ts'
 import { withClient } from '../../../vault/with-client.ts'
 import type { Endpoint } from '../endpoint-type.ts'
-import { commandLineFor, type OpenHub } from '../open-hub.ts'
+import { type OpenHub } from '../open-hub.ts'
 import { addressAt } from '../embedded/ports.ts'
 import { isOwnTurn } from '../embedded/turn.ts'
 import { findPublisher } from './containers.ts'
@@ -19,6 +19,7 @@ import { hasCertificates } from './files.ts'
 import { SERVICE_ADDRESS } from './names.ts'
 import { checkServiceStore } from './problems.ts'
 import { findServiceStore, readStoreRecord, type ServiceStore, writeStoreRecord } from './store.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Generous, because the service may be starting together with Airflow. */
 export const START_MS = 90_000
@@ -64,7 +65,7 @@ export async function findRunningService(hub: OpenHub, signal?: AbortSignal): Pr
   if (found === undefined) return undefined
   if (found.state !== 'active')
     throw new CommandError('service-failed', `the OpenBao service is running, but is ${found.state}`, {
-      hint: `see \`docker logs ${found.id}\`; to restart it, run \`${commandLineFor('down', hub)}\`, then \`${commandLineFor('up', hub)}\``,
+      hint: `see \`docker logs ${found.id}\`; to restart it, run ${plenum('down', hub.environment)}, then ${plenum('up', hub.environment)}`,
     })
   const record = readStoreRecord(hub)
   if (
@@ -120,6 +121,6 @@ export function onConfirmedPort(hub: OpenHub, endpoint: Endpoint, tokens: TokenP
 
 export function serviceNotRunning(hub: OpenHub): CommandError {
   return new CommandError('service-not-running', `the OpenBao service for ${hub.environment} is not running`, {
-    hint: `start it with \`${commandLineFor('up', hub)}\``,
+    hint: `start it with ${plenum('up', hub.environment)}`,
   })
 }

@@ -11,6 +11,7 @@ import { terraformModule } from '../terraform.ts'
 import type { AdminFlags } from './options.ts'
 import { folderGrant, hasDefaultFolder, OWN_FOLDERS } from '../shared-folders.ts'
 import { accessOf, attachPolicyHint, hasExternalLogin } from '../../../hub/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function admin(options: AdminFlags, screen: Screen, format: 'vault' | 'terraform'): Promise<number> {
   const { offline = false, overwrite, atOnce, handOver, withPeople, withRotate, withMonitor, withBackup } = options
@@ -37,7 +38,7 @@ export async function admin(options: AdminFlags, screen: Screen, format: 'vault'
   if (postponed.length > 0)
     screen.warn(
       `these policies and roles will be deleted only after their teams' entries have been moved or deleted: ${abridged(postponed, 6)}`,
-      `${changes.length > 0 ? 'after the administrator applies these changes, ' : ''}run \`plenum apply\`, then run \`plenum admin\` again`,
+      `${changes.length > 0 ? 'after the administrator applies these changes, ' : ''}run ${plenum('apply')}, then run ${plenum('admin')} again`,
     )
   return 0
 }

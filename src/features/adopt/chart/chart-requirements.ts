@@ -31,11 +31,12 @@ import { hasComputedAccount } from '../model/chart/chart-logins.ts'
 import type { Chart } from '../model/deployment.ts'
 import { provideImage } from '../provider/model/image-provider.ts'
 import { PROVIDER } from '../model/provider.ts'
-import { RERUN_ADOPT, NotWirable, someOf } from '../model/step.ts'
+import { NotWirable, rerunAdopt, someOf } from '../model/step.ts'
 import { leadsToHub } from '../model/wiring.ts'
 import { inScheduler } from '../survey/database.ts'
 import type { Project } from '../project/project.ts'
 import type { Survey } from '../survey/survey.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 /**
  * Fails if the last values file points to another environment's Vault, because editing that file would reconfigure the
@@ -51,7 +52,7 @@ export function requireOwnFile({ draft, deployment }: Project, { hub, environmen
   if (other !== undefined && !isNamed(hub.environments.get(environment)))
     throw new NotWirable(
       `${someOf(files)} points to the Vault of environment ${other}. Create a separate values file for this release`,
-      [`${RERUN_ADOPT} ${[...deployment.files.map(shellQuote), 'FILE'].map((file) => `--file ${file}`).join(' ')}`],
+      [rerunAdopt(...[...deployment.files.map(shellQuote), 'FILE'].map((file) => `--file ${file}`))],
     )
 }
 
@@ -60,7 +61,7 @@ export function requireWheel({ early, live }: Survey, pods: HubPods): void {
   if (early.hub.airflow.backend === 'wheel' && pods.package === undefined && live?.python.hasWheel === false)
     throw new NotWirable(
       `${HUB_FILE} has \`backend: wheel\`, but the pods cannot import plenum_airflow. Deploy an image with that wheel first, or set \`backend: plenum\``,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
 }
 
@@ -74,7 +75,7 @@ export function requireOwnWriter({ hub, target }: OpenHub, release: Release, { n
   if (!admitsAccount(login, { namespace, name }) || centralAccounts(without, []).includes(name))
     throw new NotWirable(
       `airflow_writes needs a service account that only ${key} uses, and whose name ends in api-server or webserver. Correct ${key}.serviceAccount and airflow_auth, or remove airflow_writes`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
 }
 
@@ -85,7 +86,7 @@ export function requireQueues({ teams }: HubPods, values: Json): void {
     if (isMapping(set) && queueSettings(set, values, queue) === undefined)
       throw new NotWirable(
         `with their current command or args, the workers would not consume the queue ${queue}. Change the command to \`airflow celery worker -q {{ .Values.workers.queue }}\``,
-        [RERUN_ADOPT],
+        [rerunAdopt()],
       )
   }
 }
@@ -102,7 +103,7 @@ export function requireWirable(
   if (chart?.isOfficial !== true)
     throw new NotWirable(
       "these values are not for the official Airflow chart. Generate a patch with the command below, then add its environment variables and volumes to the chart's pods",
-      ['plenum airflow config patch', `${RERUN_ADOPT} --wired`],
+      [commandLine('airflow config patch'), rerunAdopt('--wired')],
     )
   requireKnownValues(project, chart, release)
   const [inFiles] = sources.versions.flatMap(({ of, versions }) => (of === 'airflow' ? versions : []))
@@ -110,7 +111,7 @@ export function requireWirable(
   if (deployed !== undefined && Number.parseInt(deployed) !== Number.parseInt(release.airflowVersion))
     throw new NotWirable(
       `the chart values specify Airflow ${deployed}, but ${HUB_FILE} specifies ${release.airflowVersion}. Correct the Airflow and provider versions in ${HUB_FILE}, because the service accounts and settings depend on them`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
   // plenum.yaml may have its version from a compose file. The chart's default became Airflow 3 in version 1.17.
   const usual = isOlderChart(chart.version, '1.17') ? 2 : 3
@@ -118,36 +119,36 @@ export function requireWirable(
   if (deployed === undefined && isByTool && usual !== Number.parseInt(release.airflowVersion))
     throw new NotWirable(
       `the chart defaults to Airflow ${usual}, but ${HUB_FILE} specifies ${release.airflowVersion}. Set airflowVersion in the values, or correct the Airflow and provider versions in ${HUB_FILE}`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
   const needed = pods.teams.length === 0 ? CHART_VERSIONS.volumes : CHART_VERSIONS.workerSets
   if (isOlderChart(chart.version, needed))
     throw new NotWirable(
       `the repository uses chart version ${chart.version}, but these settings require ${needed}. Upgrade the chart first`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
   if (hasOwnPodTemplate(values))
     throw new NotWirable(
       "task pods use a custom pod template, so they would get neither the token for Vault nor Plenum's package. Make `podTemplate` include `.Values.volumes` and `.Values.volumeMounts`, as docs/reference/kubernetes.md#your-own-pod-template shows",
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
   const [refused] = unadmittedAccounts(pods, release, facts.namespace)
   if (refused !== undefined)
     throw new NotWirable(
       `${HUB_FILE} does not allow ${someOf(refused.accounts)} in namespace ${facts.namespace} to log in as ${shortRoleName(refused.role)}. Correct the service accounts and namespaces in that file, or correct --release and --namespace`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
   if (pods.teams.length === 0) return
   if (!/Celery|Kubernetes/.test(executorOf(values)))
     throw new NotWirable(
       `the ${executorOf(values)} runs all tasks in one pod, so teams cannot be isolated. Use the CeleryExecutor or the KubernetesExecutor`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
   const own = code.find(({ path }) => posix.basename(path) === 'airflow_local_settings.py')
   if (own !== undefined && textAt(values, [LOCAL_SETTINGS]) === undefined)
     throw new NotWirable(
       `Plenum routes each team's tasks with a cluster policy in the chart value ${LOCAL_SETTINGS}. Airflow loads only one local settings file, so move the contents of ${own.path} into that chart value`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
 }
 
@@ -157,7 +158,7 @@ function requireKnownValues({ draft, deployment: { files } }: Project, chart: Ch
   const { tool = 'helm', file: declaration } = chart.declaredIn ?? {}
   const last = files.at(-1) ?? ''
   const isWired = leadsToHub(draft.read(last), undefined)
-  const withFiles = [RERUN_ADOPT, ...files.map((file) => `--file ${shellQuote(file)}`)].join(' ')
+  const withFiles = rerunAdopt(...files.map((file) => `--file ${shellQuote(file)}`))
   // Editing a shared values file would connect other releases to this Vault too. The edit is allowed if the file
   // already has Vault settings, because any release that needs different settings must be overriding them.
   if (shared.includes(last) && !isWired) {
@@ -166,16 +167,16 @@ function requireKnownValues({ draft, deployment: { files } }: Project, chart: Ch
       throw new NotWirable(`${problem}. Specify the values files for this release`, [`${withFiles} --file FILE`])
     throw new NotWirable(
       `${problem}. Give this release values of its own, which come last${tool === 'flux' ? ', such as a patch file with `spec.values: {}` in its overlay' : ''}`,
-      [RERUN_ADOPT],
+      [rerunAdopt()],
     )
   }
   const unknown = parameters.flatMap(({ path, value }) => (value === undefined ? path : []))
   const overridden = `${declaration} sets ${someOf(unknown)} outside the values`
   if (unknown.length > 0 && tool !== 'helm')
-    throw new NotWirable(`${overridden}, where Plenum cannot read or extend it. Move that into ${last}`, [RERUN_ADOPT])
+    throw new NotWirable(`${overridden}, where Plenum cannot read or extend it. Move that into ${last}`, [rerunAdopt()])
   if (hasComputedAccount(release))
     throw new NotWirable("the names of the release's service accounts are computed. Write them out in the values", [
-      RERUN_ADOPT,
+      rerunAdopt(),
     ])
   if (/^#.*\bDO NOT EDIT\b/i.test(draft.read(last)))
     draft.remarks.push({ where: last, text: 'this file is generated, so copy the changes to its source' })

@@ -8,8 +8,9 @@ import { objectOfName } from '../../../sources/dags/index.ts'
 import { isSelected } from '../../../sources/read/candidate.ts'
 import type { ReleaseFacts } from '../survey/chart-names.ts'
 import { teamSteps, type WiredTeams } from './chart-team-steps.ts'
-import { RERUN_ADOPT, inEnvironment, type Item, someOf } from '../model/step.ts'
+import { type Item, rerunAdopt, someOf } from '../model/step.ts'
 import { envVarDefining } from '../../../hub/env-vars.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 interface Wired extends WiredTeams {
   readonly facts: ReleaseFacts
@@ -30,7 +31,7 @@ function* address({ hub: { target } }: Wired): Generator<Item> {
       'left',
       'wiring',
       `Pods cannot reach ${target.address}, so do not upgrade the release yet. Specify a Vault address that they can reach`,
-      `${RERUN_ADOPT} --airflow-address URL`,
+      rerunAdopt('--airflow-address URL'),
     ]
 }
 
@@ -40,7 +41,7 @@ function* wheel({ hub: { hub, target }, inPods }: Wired): Generator<Item> {
       'notes',
       'wiring',
       "Airflow does not start unless its image has Plenum's wheel. To check that, run",
-      `${RERUN_ADOPT} --kubectl`,
+      rerunAdopt('--kubectl'),
     ]
 }
 
@@ -73,7 +74,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding, in
       'notes',
       'value',
       `Not in Vault: ${someOf(unknown)}. Ordinary settings can stay. If any is a secret in a Kubernetes Secret, import it`,
-      `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${inEnvironment(`plenum import helm - --holding ${holding} --except 'name:*' --yes`, open)}`,
-      RERUN_ADOPT,
+      `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${commandLine(`import helm - --holding ${holding} --except 'name:*' --yes`, open.environment)}`,
+      rerunAdopt(),
     ]
 }

@@ -7,7 +7,7 @@ import { HUB_FILE } from '../../../core/runtime/open-hub.ts'
 import { valueAt } from '../../../hub/value.ts'
 import { launchSteps, type WiredTeams } from './chart-launch-steps.ts'
 import { refusedReader } from '../../../core/kubernetes/chart-sharing.ts'
-import { type Item, RERUN_ADOPT, someOf } from '../model/step.ts'
+import { type Item, rerunAdopt, someOf } from '../model/step.ts'
 
 export type { WiredTeams }
 
@@ -48,7 +48,7 @@ function* teams({ hub: { hub }, pods, release, code }: WiredTeams): Generator<It
       'left',
       'value',
       `Lookups would fail after the Helm upgrade, because some entries are not shared with the pods that need them. In ${HUB_FILE}, add \`shared: true\` or \`share_with\` to ${someOf(refused)}`,
-      RERUN_ADOPT,
+      rerunAdopt(),
     ]
   const shared = hub.entries.flatMap(({ id, sharedWith }) => (sharedWith === 'all' ? id : []))
   yield [

@@ -9,10 +9,11 @@ import { sitePackages } from '../../../core/kubernetes/pod-package.ts'
 import { envVarsOf } from '../../../hub/env-vars.ts'
 import { generatedFileOf } from '../model/chart/chart-layers.ts'
 import type { Reason } from '../model/env-moves.ts'
-import { type Item, RERUN_ADOPT } from '../model/step.ts'
+import { type Item, rerunAdopt } from '../model/step.ts'
 import type { ChartOptions } from '../project/chart-release.ts'
 import type { Project } from '../project/project.ts'
 import type { Survey } from '../survey/survey.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface PackageChoice {
   /** The file that gets the generated values. Undefined if the pods get no package. */
@@ -33,7 +34,6 @@ export const NO_PACKAGE: PackageChoice = {
   steps: [],
 }
 
-const UPDATE = `${RERUN_ADOPT} --update-release`
 const UNGUARDED = 'While Vault is unavailable, a lookup gets an old value or its default'
 
 export function choosePackage(
@@ -60,8 +60,8 @@ export function choosePackage(
   const isEarlier = wasWired && survey.inPlace === undefined && survey.hub.current !== undefined
   if (updateRelease || (!isEarlier && (backend !== undefined || setsBackend || hasVariables))) return chosen
   const text = `The pods have the provider's secrets backend and no \`env_vars\`. ${UNGUARDED}. To give them Plenum's backend and the variables, run`
-  const reason = { why: 'the pods get no variables from Vault yet', todo: 'run `plenum adopt --update-release`' }
-  return { ...without(reason, ['notes', 'wiring', text, UPDATE]), offersUpdate: true }
+  const reason = { why: 'the pods get no variables from Vault yet', todo: `run ${plenum('adopt --update-release')}` }
+  return { ...without(reason, ['notes', 'wiring', text, rerunAdopt('--update-release')]), offersUpdate: true }
 }
 
 function obstacle({ deployment: { chart } }: Project, { early, live }: Survey): string | undefined {

@@ -16,14 +16,14 @@ import { OLD_SECRET, readingCode } from '../../../sources/clean-up/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
 import { listingSteps, recordChosenFiles, upgradeCommand } from './chart-command.ts'
 import type { ReleaseFacts } from '../survey/chart-names.ts'
-import { type ChartOptions, NO_EMBEDDED, WITH_VAULT } from '../project/chart-release.ts'
+import { type ChartOptions, NO_EMBEDDED, adoptWithVault } from '../project/chart-release.ts'
 import { chartSteps } from './chart-steps.ts'
 import type { Connection } from '../wiring/connect.ts'
 import { backendSettings, withoutBackendVariables } from '../model/chart/chart-backend.ts'
 import { changeValues, chartValues } from '../model/chart/chart-files.ts'
 import { withLogins } from '../model/chart/chart-logins.ts'
 import { type Code, refusedReader, sharingFor } from '../../../core/kubernetes/chart-sharing.ts'
-import { RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf } from '../model/step.ts'
+import { rerunAdopt, type Item, NotWirable, someOf } from '../model/step.ts'
 import { importCommands, leadsToHub } from '../model/wiring.ts'
 import { type OptionsPlan, switchOptions } from './move-options.ts'
 import type { Project } from '../project/project.ts'
@@ -43,6 +43,7 @@ import { projectFiles } from '../../doctor/index.ts'
 import { generatedFileOf } from '../model/chart/chart-layers.ts'
 import { listGenerated, writeGenerated } from '../model/chart/generated-file.ts'
 import type { PackageChoice } from './choose-package.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 /** Shares each new entry with the teams that need it. Entries already in plenum.yaml keep their sharing settings. */
 export function withSharing(project: Project, survey: Survey, entries: readonly ImportedEntry[]): ImportedEntry[] {
@@ -124,7 +125,7 @@ export async function connectChart(
   hub: OpenHub,
   options: SurveyOptions & { readonly moved: OptionsPlan; readonly packaging: PackageChoice },
 ): Promise<Connection | NotEditable> {
-  if (hub.target.kind !== 'remote') return new NotWirable(`${NO_EMBEDDED}. Specify your Vault`, [WITH_VAULT])
+  if (hub.target.kind !== 'remote') return new NotWirable(`${NO_EMBEDDED}. Specify your Vault`, [adoptWithVault()])
   const { draft, deployment } = project
   const record = await planVaultRecord(project, hub)
   const { endpoint } = record
@@ -144,7 +145,7 @@ export async function connectChart(
     if (foreign !== undefined)
       throw new NotWirable(
         `${foreign.where} configures another secrets backend. Import its secrets, then remove that setting`,
-        [...importCommands(survey.facts, deployment, survey.oldKwargs), RERUN_ADOPT],
+        [...importCommands(survey.facts, deployment, survey.oldKwargs), rerunAdopt()],
       )
     record.draft()
     if (settings.length === 0) provideForTasks(project, survey, options)
@@ -184,14 +185,14 @@ export async function connectChart(
   const rebuilt = draft.changed().filter((path) => !others.has(path) && !deployment.files.includes(path))
   const usual = resolveReleaseName(hub, {})
   const isUsual = usual.name === facts.name && usual.namespace === facts.namespace
-  const verify = inEnvironment(
-    `plenum verify --kubectl${isUsual ? '' : ` --release ${facts.name} --namespace ${facts.namespace}`}`,
-    hub,
+  const verify = commandLine(
+    `verify --kubectl${isUsual ? '' : ` --release ${facts.name} --namespace ${facts.namespace}`}`,
+    hub.environment,
   )
   const isChanged = (): boolean => draft.changed().length > 0
   const check: Item[] = isChanged()
     ? []
-    : [['notes', 'proof', '`plenum adopt` does not check the deployed release. To check it, run', verify]]
+    : [['notes', 'proof', `${plenum('adopt')} does not check the deployed release. To check it, run`, verify]]
   return {
     environment: hub.environment,
     isInUse: false,

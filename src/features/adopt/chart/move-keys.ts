@@ -31,6 +31,7 @@ import { textOf } from '../model/compose.ts'
 import { hasWord } from '../model/other-readers.ts'
 import type { SecretVariable } from '../survey/secret-variables.ts'
 import { codeOf } from './connect-chart.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 interface KeyOptions extends Pick<SurveyOptions, 'except' | 'removeOld'> {
   readonly overwrite?: boolean | undefined
@@ -145,10 +146,10 @@ function inPods({ live }: Survey, name: string): Sensitive<string>[] {
   return [...(live?.variables.values() ?? [])].flatMap((one) => one.get(name) ?? [])
 }
 
-const OF_ALL_TEAMS: Reason = {
+const ofAllTeams = (): Reason => ({
   why: 'every team gets it',
-  todo: `give it to one with \`plenum add env TEAM/NAME\`, ${AGAIN}`,
-}
+  todo: `give it to one with ${plenum('add env TEAM/NAME')}, ${AGAIN}`,
+})
 
 const OTHER_IN_PODS: Reason = { why: 'the running pods have another value for it' }
 
@@ -170,7 +171,7 @@ function copyObstacles(survey: Survey, options: KeyOptions): (move: EnvMove) => 
     if (isReservedName(name) || !/^[A-Za-z]\w*$/.test(name))
       return { why: 'its name affects how programs start, so Plenum does not set it' }
     if (isStock(variableParts(name, value.reveal(), survey.secrets))) return { why: 'it is a stock password' }
-    if (hub.teams !== undefined) return OF_ALL_TEAMS
+    if (hub.teams !== undefined) return ofAllTeams()
     return inPods(survey, name).some((one) => one.reveal() !== value.reveal()) ? OTHER_IN_PODS : undefined
   }
 }

@@ -13,9 +13,10 @@ import { changeValues, chartValues } from '../model/chart/chart-files.ts'
 import { CHART_SECRETS, DATABASE_URL, otherUser, variablesOfOption } from '../model/chart/chart-options.ts'
 import { type PlacedMove, placeMoves } from '../env/model/env-entries.ts'
 import type { EnvMove } from '../model/env-moves.ts'
-import { inEnvironment, type Item, REMOVE_OLD, RERUN_ADOPT } from '../model/step.ts'
+import { type Item, rerunAdopt } from '../model/step.ts'
 import type { Project } from '../project/project.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export interface OptionsPlan {
   readonly moves: readonly PlacedMove[]
@@ -70,7 +71,7 @@ export function planOptions(project: Project, survey: Survey, { removeOld, excep
     }
     if (inPods.some((one) => one.reveal() !== value?.reveal())) {
       const text = `${hidden}. The cluster and Vault have different values. Store the cluster's value in ${id}, then run`
-      if (id !== undefined) steps.push(['left', 'wiring', text, `${RERUN_ADOPT} --kubectl`])
+      if (id !== undefined) steps.push(['left', 'wiring', text, rerunAdopt('--kubectl')])
       continue
     }
     const isNew = id === undefined || survey.valueless.some((one) => one.id === id)
@@ -80,11 +81,16 @@ export function planOptions(project: Project, survey: Survey, { removeOld, excep
         'left',
         'wiring',
         `Airflow would run without the option ${option}, because ${id} has no field named value in this environment. Set it before you deploy the release`,
-        inEnvironment(stored ? `plenum set ${id} value` : `plenum add secret ${id} --field value`, early),
+        commandLine(stored ? `set ${id} value` : `add secret ${id} --field value`, early.environment),
       ])
     if (!removeOld || value === undefined) {
       if (isHidden && id !== undefined)
-        steps.push(['notes', 'wiring', `${hidden}. Once the pods read from Vault, switch it off`, REMOVE_OLD])
+        steps.push([
+          'notes',
+          'wiring',
+          `${hidden}. Once the pods read from Vault, switch it off`,
+          rerunAdopt('--remove-old'),
+        ])
       continue
     }
     const isInValues = (user ?? shared) === undefined && isWritten
@@ -92,7 +98,7 @@ export function planOptions(project: Project, survey: Survey, { removeOld, excep
     const isNeeded = option === DATABASE_URL && inPods.length > 0 && executorOf(values).includes('Kubernetes')
     if (isHidden || isInValues || inPods.length > 0) switched.set(option, value)
     if (isInValues && !isNeeded) removed.push(option)
-    if (isInValues && isNeeded) steps.push(['notes', 'value', PASSWORD_LATER, REMOVE_OLD])
+    if (isInValues && isNeeded) steps.push(['notes', 'value', PASSWORD_LATER, rerunAdopt('--remove-old')])
     if (isHidden)
       steps.push([
         'notes',

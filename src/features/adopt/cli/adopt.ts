@@ -18,6 +18,7 @@ import { askYesNo, confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { AdoptFlags } from './options.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function adoptCommand(given: string | undefined, options: AdoptFlags, screen: Screen): Promise<number> {
   const path = given ?? options.hub ?? '.'
@@ -99,7 +100,7 @@ function results({ status, adopted, files, compared, proof, pods }: Adoption): s
     status === 'done'
       ? files.length === 0
         ? 'Updated Vault. No files were changed.'
-        : `Changed ${plural(files.length, 'file', 'files')}. Run \`plenum adopt --undo\` to revert.`
+        : `Changed ${plural(files.length, 'file', 'files')}. Run ${plenum('adopt --undo')} to revert.`
       : status === 'planned' || !adopted
         ? 'Nothing was changed.'
         : 'Nothing to change.',
@@ -165,11 +166,11 @@ async function undo(
   for (const { where, text } of undone.left) screen.sayAlways(visible(`x ${where}: ${text}`))
   const next = undone.needsUpgrade
     ? 'Upgrade the release now, with the values that it had before'
-    : 'If Airflow runs in containers, recreate them now\nbefore teammates pull this, they need `plenum export dotenv` and `plenum down`'
+    : `If Airflow runs in containers, recreate them now\nbefore teammates pull this, they need ${plenum('export dotenv')} and ${plenum('down')}`
   screen.say(
     undone.left.length === 0
       ? `restored the files; the values remain in Vault. ${next}`
-      : 'revert your edits at the locations above, then run `plenum adopt --undo` again',
+      : `revert your edits at the locations above, then run ${plenum('adopt --undo')} again`,
   )
   return undone.left.length === 0 ? 0 : 1
 }

@@ -9,6 +9,7 @@ import { findOldCopies } from '../host/old-copies.ts'
 import type { RowName } from '../model/old-rows.ts'
 import type { Project } from '../project/project.ts'
 import type { AdoptFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const idsOf = (rows: readonly RowName[]): string => rows.map(({ id }) => id).join(', ')
 
@@ -17,7 +18,7 @@ export async function oldCopiesCommand(project: Project, options: AdoptFlags, sc
   if (project.deployment.kind !== 'compose')
     throw usageError(
       `this host has joined ${environment}, so there is nothing to copy`,
-      "once `plenum status` shows that Airflow reads from Vault, delete the old rows in Airflow's UI",
+      `once ${plenum('status')} shows that Airflow reads from Vault, delete the old rows in Airflow's UI`,
     )
   if (options.dryRun === true)
     throw usageError("a dry run cannot ask Airflow's containers", 'omit --dry-run: only --remove-rows changes anything')

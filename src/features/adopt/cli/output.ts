@@ -9,6 +9,7 @@ import { table } from '../../../base/text/table.ts'
 import { append, groupBy } from '../../../base/collections/groups.ts'
 import { kindOfSecret } from './secrets-output.ts'
 import { capped, visibleLines } from './lines.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const MAX_NOTE_LINES = 8
 
@@ -19,8 +20,8 @@ const LASTING: ReadonlyMap<Step['kind'], string> = new Map([
   ['tests', 'tests'],
 ])
 
-const IN_WORK_TREE =
-  'The imported values exist only in .plenum, which `git clean -fdx` deletes. To store them elsewhere, add `store: NAME` to plenum.yaml and run `plenum init` (docs/reference/cli.md#the-embedded-store). To save a copy, run `plenum backup`.'
+const inWorkTree = (): string =>
+  `The imported values exist only in .plenum, which \`git clean -fdx\` deletes. To store them elsewhere, add \`store: NAME\` to plenum.yaml and run ${plenum('init')} (docs/reference/cli.md#the-embedded-store). To save a copy, run ${plenum('backup')}.`
 
 export function showSummary({ files, vault, remarks, findings }: Proposal, screen: Screen): void {
   for (const { code, where, id, text, hint } of findings)
@@ -68,7 +69,7 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
     visibleLines(
       steps.flatMap(({ text, commands }, index) => [
         `  ${mark(index)} ${text.replace(/\.$/, '')}${commands.length > 0 ? ':' : '.'}`,
-        ...capped(commands, all).map((command) => `       ${screen.calls(`\`${command}\``).slice(1, -1)}`),
+        ...capped(commands, all).map((command) => `       ${command}`),
       ]),
     )
   const start = `To start Airflow, run these commands in the project's folder:\n${visibleLines(next.map((line) => `  ${line}`))}`
@@ -80,12 +81,12 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
   if (topics.size > 0)
     shown.push({
       kind: 'skipped',
-      text: `\`plenum adopt --dry-run --all\` has notes on ${[...topics].join(', ')}`,
+      text: `${plenum('adopt --dry-run --all')} has notes on ${[...topics].join(', ')}`,
       commands: [],
     })
   if (shown.length > 0) screen.say(`${adopted ? '' : '\nNotes:\n'}${list(shown, () => '-')}`)
   if (next.length > 0 && !left.some(({ kind }) => kind === 'wiring' || kind === 'proof')) screen.say(`\n${start}`)
-  if (adopted && adoption.isStoreInWorkTree === true) screen.say(`\n${IN_WORK_TREE}`)
+  if (adopted && adoption.isStoreInWorkTree === true) screen.say(`\n${inWorkTree()}`)
   if (adopted) return
   const predicted = adoption.wouldStop ? 'nothing would change before these steps' : 'these steps would remain'
   const title = status === 'planned' ? `Without --dry-run, ${predicted}:` : bad('Not adopted:')

@@ -22,6 +22,7 @@ import {
 import { lackingVariables } from './model/listed-values.ts'
 import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
 import { VaultError } from '../../../vault/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** What `--from` names: another environment, another checkout, or a file. */
 export interface Source {
@@ -139,7 +140,7 @@ export function warnOfUnusedValues(clone: Clone): string[] {
     // Only a value that differs is worth reading git history for.
     .filter((one) => !awaitsValue(one) && unusedValues(one, hub.hub.entries, all).length > 0)
     .flatMap((one) => unusedValues(one, hub.hub.entries, meant).map((text) => ({ ...one, text })))
-  const hint = 'to replace it, use `plenum set` or `plenum edit`'
+  const hint = `to replace it, use ${plenum('set')} or ${plenum('edit')}`
   for (const { text } of unused) observer.tell({ kind: 'warning', code: undefined, text, hint, isUrgent: true })
   return unused.map(({ entry }) => addressOf(entry))
 }

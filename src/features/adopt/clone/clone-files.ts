@@ -22,6 +22,7 @@ import { composeFilesOf } from '../env/env-edits.ts'
 import { mentions } from '../../../base/text/mentions.ts'
 import { isSecretName } from '../../../airflow/detect/index.ts'
 import { NO_STORES, processesOf } from '../project/processes.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface EnvFile extends Variables {
   readonly names: readonly string[]
@@ -134,7 +135,7 @@ export function warnOfOwnVariables({ hub }: OpenHub, project: Project, observer:
       warn(
         observer,
         `no container gets ${absent.map(({ name }) => name).join(', ')} as an environment variable`,
-        `add to ${project.draft.dotenv} what your programs read from there; \`plenum show ${id} --reveal NAME\` prints Vault's copy`,
+        `add to ${project.draft.dotenv} what your programs read from there; ${plenum(`show ${id} --reveal NAME`)} prints Vault's copy`,
       )
   }
 }

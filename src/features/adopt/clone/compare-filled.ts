@@ -15,6 +15,7 @@ import { differingNames, servedVariables, type Served } from './model/difference
 import type { Held } from './model/given-values.ts'
 import { isLiteral, projectFiles } from '../../doctor/index.ts'
 import { isSampleFile } from '../../../hub/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** `filled` is only what this run wrote, because an older value may have been changed on purpose. */
 export async function compareFilled(clone: Clone, filled: readonly Held[]): Promise<void> {
@@ -46,7 +47,7 @@ export async function compareFilled(clone: Clone, filled: readonly Held[]): Prom
     warn(
       observer,
       `the containers get other values from Vault than the compose files gave them before the adoption: ${names.join(', ')}`,
-      'if that is not intended, correct them with `plenum set`',
+      `if that is not intended, correct them with ${plenum('set')}`,
     )
 }
 
@@ -63,7 +64,7 @@ function warnOfPlaceholders({ project, observer }: Clone, served: readonly Serve
       warn(
         observer,
         `stored the placeholders of ${path} for ${copied.map(({ name }) => name).join(', ')}`,
-        'replace them with `plenum set`, or with `plenum up --from FILE` in a terminal',
+        `replace them with ${plenum('set')}, or with ${plenum('up --from FILE')} in a terminal`,
       )
   }
 }
@@ -74,7 +75,7 @@ function resolveOld(
   signal: AbortSignal,
 ): ReturnType<typeof resolveFiles> | { readonly problem: string } {
   const { files, included = [] } = project.deployment
-  if (old.size === 0) return { problem: 'git history does not have the files from before `plenum adopt` ran' }
+  if (old.size === 0) return { problem: `git history does not have the files from before ${plenum('adopt')} ran` }
   // Compose reads these from disk, where the old content must not go.
   const other = [...old.values()].find(
     ({ shown }) => included.includes(shown) || (formatOf(shown) === 'env' && project.settings.includes(shown)),

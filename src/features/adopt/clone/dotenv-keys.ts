@@ -19,6 +19,7 @@ import { decodeText, type TextFile } from '../../../sources/read/index.ts'
 import { formatOf, settingsInText } from '../model/settings.ts'
 import type { Project } from '../project/project.ts'
 import { newKey } from '../project/new-key.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** By variable name. */
 export type SavedKeys = Readonly<Record<string, string>>
@@ -112,7 +113,7 @@ export function restoreKeys(
         if (variable === undefined || key.includes('$') || (old.size > 0 && file === undefined && command !== 'up'))
           continue
         if (key === '') restore(variable, newKey(), 'was newly generated and cannot decrypt existing database rows')
-        else restore(variable, key, 'was restored from the last git commit before `plenum adopt` ran')
+        else restore(variable, key, `was restored from the last git commit before ${plenum('adopt')} ran`)
       }
     })
   }

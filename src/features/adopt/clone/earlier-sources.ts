@@ -9,7 +9,7 @@ import { secretParts } from '../model/file-secrets.ts'
 import { formatOf, settingsInText } from '../model/settings.ts'
 import { newKey } from '../project/new-key.ts'
 import type { Project } from '../project/project.ts'
-import { filesBeforeAdoption, HISTORY } from './history.ts'
+import { filesBeforeAdoption, historySource } from './history.ts'
 import { isOwnKey, type Variables } from './model/given-values.ts'
 
 type OldFiles = ReadonlyMap<string, TextFile>
@@ -25,7 +25,7 @@ export function earlierVariables(project: Project, old: OldFiles): Variables[] {
   const deleted = filesBeforeAdoption(project, 'D')
   return [
     recordedKeyFiles(project, 'its key file', (path) => diskFilesWith(new Map()).read(path)),
-    recordedKeyFiles(project, HISTORY, (path) => deleted.get(path)),
+    recordedKeyFiles(project, historySource(), (path) => deleted.get(path)),
     airflowVariables(project, old, containers),
     ...containers.map(serviceVariables),
     NEW_KEYS,
@@ -55,13 +55,13 @@ function airflowVariables(project: Project, old: OldFiles, containers: readonly 
   const values = new Map(files.flatMap((file) => settingsInText(file.shown, decodeLossy(file))))
   for (const { environment } of containers.filter(({ isAirflow }) => isAirflow))
     for (const [name, value] of environment) values.set(name, value.reveal())
-  return { recipient: TO_AIRFLOW, where: HISTORY, get: (name) => secretOrPath(name, values.get(name)) }
+  return { recipient: TO_AIRFLOW, where: historySource(), get: (name) => secretOrPath(name, values.get(name)) }
 }
 
 function serviceVariables({ name: service, environment }: Container): Variables {
   return {
     recipient: service,
-    where: `the env files of the service ${service}, or ${HISTORY}`,
+    where: `the env files of the service ${service}, or ${historySource()}`,
     get: (name) => secretOrPath(name, environment.get(name)?.reveal()),
   }
 }

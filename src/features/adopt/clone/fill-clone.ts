@@ -12,7 +12,7 @@ import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { withLease } from '../../../core/lease/lease.ts'
 import type { LeftAlone } from '../../../core/reconcile/up-report.ts'
 import { type Observer, type OperationOptions, warn } from '../../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { openCheckout } from '../../../core/runtime/other-checkout.ts'
 import { envSourceOf } from '../../../core/runtime/process-env.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
@@ -61,6 +61,7 @@ import { lackingVariables, ownsName } from './model/listed-values.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface FillOptions extends OperationOptions {
   /** Another environment, an env file, or the folder of another checkout. */
@@ -161,7 +162,7 @@ async function mayTake(differing: readonly Differing[], options: FillOptions): P
     kind: 'warning',
     code: undefined,
     text: `kept the values that this clone already has for ${names.join(', ')}, although they differ in ${from}`,
-    hint: 'to take them, run this command in a terminal without --yes, or replace one with `plenum set`',
+    hint: `to take them, run this command in a terminal without --yes, or replace one with ${plenum('set')}`,
     isUrgent: true,
   })
   return false
@@ -320,7 +321,7 @@ function describeAllMissing(clone: Clone, entries: readonly DeclaredEntry[]): Fi
     warn(
       observer,
       `did not use ${skipped.join(', ')} from an env file, because the containers got another value from the compose file`,
-      'set the variables that its compose line used, or enter the value with `plenum add`',
+      `set the variables that its compose line used, or enter the value with ${plenum('add')}`,
     )
   return missing
 }
@@ -337,7 +338,7 @@ function describeMissing(
   )
   const exported = entry.kind === 'secret' ? entry.envVars?.map(({ name }) => name) : undefined
   if (exported?.length) return { address: addressOf(entry), variables, hint: setHints(hub, entry, exported) }
-  const add = `run \`${commandLineFor(`add ${entry.kind} ${shellQuote(entry.id)}`, hub)}\``
-  const set = `set ${variables.join(', ')} and run \`${commandLineFor('up', hub)}\` again, or `
+  const add = `run ${plenum(`add ${entry.kind} ${shellQuote(entry.id)}`, hub.environment)}`
+  const set = `set ${variables.join(', ')} and run ${plenum('up', hub.environment)} again, or `
   return { address: addressOf(entry), variables, hint: variables.length === 0 ? add : set + add }
 }

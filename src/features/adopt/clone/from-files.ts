@@ -11,11 +11,12 @@ import { readLocalSources } from '../../import/index.ts'
 import { textOf } from '../model/compose.ts'
 import type { Project } from '../project/project.ts'
 import { type EnvFile, envFilesOf, isEnvCopy } from './clone-files.ts'
-import { HISTORY, rewrittenNames } from './history.ts'
+import { historySource, rewrittenNames } from './history.ts'
 import { type Found, imported, isBlank, type IsUnusedLine, type Variables } from './model/given-values.ts'
 import { rewrittenEntry } from './model/rewritten.ts'
 import { entryParts } from '../model/file-secrets.ts'
 import { teamsOf } from '../model/teams.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 interface Search extends OperationOptions {
   readonly file?: EnvFile | undefined
@@ -87,8 +88,8 @@ export async function fromFiles(hub: OpenHub, project: Project, search: Search):
     observer.tell({
       kind: 'warning',
       code: 'clone-old-value',
-      text: `${[...fromGit].join(', ')}: taken in whole or in part from ${HISTORY}`,
-      hint: 'if a teammate has changed a value since then, enter the current one with `plenum set`',
+      text: `${[...fromGit].join(', ')}: taken in whole or in part from ${historySource()}`,
+      hint: `if a teammate has changed a value since then, enter the current one with ${plenum('set')}`,
       isUrgent: true,
     })
   return found

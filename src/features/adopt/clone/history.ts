@@ -4,8 +4,9 @@ import { decodeLossy } from '../../../base/text/index.ts'
 import { HUB_FILE } from '../../../core/runtime/open-hub.ts'
 import type { TextFile } from '../../../sources/read/index.ts'
 import type { Project } from '../project/project.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
-export const HISTORY = 'the last git commit before `plenum adopt` ran'
+export const historySource = (): string => `the last git commit before ${plenum('adopt')} ran`
 
 function run({ folder, env }: Project, command: GitCommand, ...args: string[]): Buffer | undefined {
   return git(command, args, { cwd: folder, env: env.all() }).stdout

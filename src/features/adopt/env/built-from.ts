@@ -2,10 +2,11 @@
 import { readStoredFile } from '../../../base/text/index.ts'
 import { mentions } from '../../../base/text/mentions.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { caselessKey } from '../../../sources/clean-up/index.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
 import { readMoveRecord } from '../model/move-record.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function warnOfBuiltValues(open: OpenHub, source: string, observer: Observer): void {
   const { file, entries } = open.hub
@@ -16,7 +17,7 @@ export function warnOfBuiltValues(open: OpenHub, source: string, observer: Obser
     warn(
       observer,
       `${id} keeps its value: it was built from ${source} before the adoption, and is now stored whole`,
-      `if it must change too, run \`${commandLineFor(`edit ${id}`, open)}\``,
+      `if it must change too, run ${plenum(`edit ${id}`, open.environment)}`,
     )
   }
 }

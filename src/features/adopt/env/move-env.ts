@@ -24,6 +24,7 @@ import { isNameTaken, type PlacedMove, placeMoves } from './model/env-entries.ts
 import { templatesOf } from './model/move-templates.ts'
 import type { Origins, Variable } from './origins.ts'
 import { addEnvFile } from './wire-containers.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface EnvPlan {
   readonly moves: readonly PlacedMove[]
@@ -57,10 +58,10 @@ export interface EnvInput extends Omit<ChoiceOptions, 'leaving'> {
 /** A variable that could not be edited, and the reason. */
 type Failure = readonly [name: string, reason: Reason]
 
-const NAME_TAKEN: Reason = {
+const nameTaken = (): Reason => ({
   why: 'env_vars already lists this name, but not for every service that gets it',
-  todo: `only if the value is the same, add those services to its \`to\`, ${AGAIN}. For another value, first add \`PROJECT: {}\` under \`projects\` and run \`plenum add env PROJECT/NAME --to SERVICE\``,
-}
+  todo: `only if the value is the same, add those services to its \`to\`, ${AGAIN}. For another value, first add \`PROJECT: {}\` under \`projects\` and run ${plenum('add env PROJECT/NAME --to SERVICE')}`,
+})
 
 /** Drafts the wiring at once, and leaves the values in place. */
 export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvPlan {
@@ -134,7 +135,7 @@ function draftDelivery(project: Project, { early, observed }: Survey, moves: rea
     )
   })
   const taken = moves.filter((move) => !move.isListed && isNameTaken(early.hub, move))
-  return [...ofAirflow, ...ofOthers, ...taken.map(({ name }): Failure => [name, NAME_TAKEN])]
+  return [...ofAirflow, ...ofOthers, ...taken.map(({ name }): Failure => [name, nameTaken()])]
 }
 
 /** If the variables cannot leave together, tries each alone to find those that are in the way. */

@@ -6,13 +6,14 @@ import { serviceEnvFiles } from '../../../core/runtime/compose-links.ts'
 import { MOUNTED } from '../../../core/runtime/credential-files.ts'
 import { CONTAINER_HOST_NAME } from '../../../core/runtime/embedded/container-listener.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
 import { writeFiles } from '../project/journal.ts'
 import { projectOf } from '../upgrade/old-store.ts'
 import type { Project } from '../project/project.ts'
 import { composeFilesOf } from './env-edits.ts'
 import { wireListedServices } from './wire-containers.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
   for (const { message, hint } of findUnwiredServices(open)) warn(observer, message, hint ?? undefined)
@@ -44,7 +45,7 @@ export function findUnwiredServices(open: OpenHub): Finding[] {
       named.has(service)
         ? note(
             `service ${service} does not read the env file of project ${project}`,
-            `run \`${commandLineFor('adopt --allow-dirty', open)}\``,
+            `run ${plenum('adopt --allow-dirty', open.environment)}`,
           )
         : note(
             `project ${project} gives variables to ${service}, but the compose files have no such service`,
@@ -94,7 +95,7 @@ export function warnOfLostVariables({ hub }: OpenHub, restored: Project, observe
       warn(
         observer,
         `after the undo, service ${service} does not get ${lost.join(', ')}`,
-        `export the values first, with \`plenum env --project ${project} --format compose --out FILE\``,
+        `export the values first, with ${plenum(`env --project ${project} --format compose --out FILE`)}`,
       )
   }
 }

@@ -1,7 +1,7 @@
 /** The comparison before a clone's compose file is first linked to an external Vault. */
 import { fingerprintKey } from '../../../base/sensitive/index.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
-import { commandLineFor, type EnvironmentOptions, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type EnvironmentOptions, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { composeFolder, readServed } from '../../../core/runtime/served.ts'
 import type { Question } from '../../../core/switch-over/ask-airflow.ts'
 import { compareValues, type Today } from '../../../core/switch-over/compare.ts'
@@ -10,6 +10,7 @@ import { readHubValues } from '../../../core/switch-over/vault-values.ts'
 import type { VaultClient } from '../../../vault/index.ts'
 import { findToday } from './find-today.ts'
 import { unconnectedCompose } from './recognise.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** For `join`. Needs neither the hub nor a login. Returns undefined for an Airflow that is already connected. */
 export async function todayOfClone(
@@ -34,8 +35,8 @@ export async function requireCloneUnchanged(
   const key = fingerprintKey()
   const names = await readHubValues(open, { client, signal }, key)
   const choices = {
-    keep: `run \`${commandLineFor('adopt --overwrite', open)}\`, and then this command again`,
-    accept: `run \`${commandLineFor(`up${wasLinked ? ' --switch' : ''} --accept-vault`, open)}\``,
+    keep: `run ${plenum('adopt --overwrite', open.environment)}, and then this command again`,
+    accept: `run ${plenum(`up${wasLinked ? ' --switch' : ''} --accept-vault`, open.environment)}`,
   }
   return requireSameValues(compareValues(await findToday(clone, { key, names }, options), names), choices, options)
 }

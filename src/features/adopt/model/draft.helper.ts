@@ -1,5 +1,5 @@
 import { Draft } from './draft.ts'
-import { NotWirable } from './step.ts'
+import { NotWirable, suggestedText } from './step.ts'
 
 export type Files = Readonly<Record<string, string>>
 
@@ -12,5 +12,5 @@ export function outcomeOf(files: Files, edit: (draft: Draft) => void): { result:
   )
   const refusal = draft.refusalOf('wiring', () => edit(draft))
   if (refusal === undefined) return { result: Object.fromEntries(draft.snapshot()), draft }
-  return { result: refusal instanceof NotWirable ? (refusal.commands[0] ?? '') : refusal.message, draft }
+  return { result: refusal instanceof NotWirable ? suggestedText(refusal.commands[0] ?? '') : refusal.message, draft }
 }

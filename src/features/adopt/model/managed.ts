@@ -9,7 +9,8 @@ import { usageError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import type { Facts } from '../../doctor/index.ts'
 import type { Deployment } from './deployment.ts'
-import { RERUN_ADOPT, inEnvironment, type Item, NotWirable } from './step.ts'
+import { type Item, NotWirable, type Rerun } from './step.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 /** The subset of `Survey` that this module needs. */
 interface Surveyed {
@@ -18,8 +19,6 @@ interface Surveyed {
 }
 
 type Environment = Facts['managed']['environments'][number]
-
-const WIRED = `${RERUN_ADOPT} --wired`
 
 /**
  * Returns the managed Airflow environment, or undefined if the project also runs a self-hosted Airflow. The vendor's
@@ -31,23 +30,21 @@ function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Envir
   )
 }
 
-/**
- * Adds `-e` to a suggested command. Managed services cannot reach a Vault on this machine. For such an environment, the
- * command therefore gets a placeholder instead of the environment's name.
- */
-function inRemoteEnvironment(command: string, { early }: Surveyed): string {
-  return early.target.kind !== 'remote' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)
-}
+/** Managed services cannot reach a Vault on this machine, so commands for such an environment get a placeholder. */
+const remoteEnvironment = ({ early }: Surveyed): string =>
+  early.target.kind === 'remote' ? early.environment : 'ENVIRONMENT'
+
+const rerunWired = (survey: Surveyed): Rerun => ({ flags: ['--wired'], environment: remoteEnvironment(survey) })
 
 const configCommand = (service: ManagedService, survey: Surveyed): string =>
-  inRemoteEnvironment(`plenum airflow config ${service}`, survey)
+  commandLine(`airflow config ${service}`, remoteEnvironment(survey))
 
 /**
  * Returns the commands that set up Vault and configure the managed service. The `fill` commands store the entries'
  * values. They come first, because `plenum up` fails if an entry has no value.
  */
 function connectCommands(service: ManagedService, survey: Surveyed, ...fill: string[]): string[] {
-  return [...fill, inRemoteEnvironment('plenum up', survey), configCommand(service, survey)]
+  return [...fill, commandLine('up', remoteEnvironment(survey)), configCommand(service, survey)]
 }
 
 function howToConnect(service: ManagedService, { facts, early }: Surveyed): string {
@@ -58,7 +55,7 @@ function howToConnect(service: ManagedService, { facts, early }: Surveyed): stri
     ...(other === undefined
       ? []
       : [
-          `Plenum's settings replace the secrets backend in ${other.at.file}, so copy that backend's secrets to Vault first, with \`plenum import backend\` and a local Airflow that has the same backend settings`,
+          `Plenum's settings replace the secrets backend in ${other.at.file}, so copy that backend's secrets to Vault first, with ${plenum('import backend')} and a local Airflow that has the same backend settings`,
         ]),
     early.target.kind !== 'remote'
       ? "The managed service cannot reach a Vault on this machine. Add an environment with a reachable Vault to plenum.yaml. Run the commands below, replacing ENVIRONMENT with the new environment's name. Then load the generated settings into the service"
@@ -77,7 +74,7 @@ export function requireUnmanaged(deployment: Deployment, survey: Surveyed): void
   const { service, at } = sole
   throw new NotWirable(
     `Airflow runs on ${SERVICE_TITLES[service]} (${at.file}), and Plenum cannot edit that service's settings. ${howToConnect(service, survey)}`,
-    [...connectCommands(service, survey), inRemoteEnvironment(WIRED, survey)],
+    [...connectCommands(service, survey), rerunWired(survey)],
   )
 }
 
@@ -113,7 +110,7 @@ export function withManagedSteps(
   const promotes = isLocal && hub.hub.entries.some(({ external }) => external)
   const fill = promotes ? [`plenum promote --from ${hub.environment} --to ENVIRONMENT`] : []
   const caution = promotes
-    ? '. `plenum promote` copies your local values. If the managed service needs different values, use `plenum add` instead'
+    ? `. \`plenum promote\` copies your local values. If the managed service needs different values, use ${plenum('add', remoteEnvironment(survey))} instead`
     : ''
   const all = items.map((item) => (sole === undefined ? item : withoutShell(item, sole.service)))
   for (const { service, at } of new Map(environments.toReversed().map((one) => [one.service, one])).values()) {
@@ -128,7 +125,7 @@ export function withManagedSteps(
         `Plenum cannot check the settings in ${title}. To test them, run a task that reads a connection`,
       ])
     else if (skip.includes('wiring')) all.push(['notes', 'deployment', text, ...commands])
-    else all.push(['left', 'deployment', text, ...commands, inRemoteEnvironment(WIRED, survey)])
+    else all.push(['left', 'deployment', text, ...commands, rerunWired(survey)])
   }
   if (deployment.kind === 'astro' && !environments.some(({ service }) => service === 'astro'))
     all.push([
@@ -145,12 +142,16 @@ export function withManagedSteps(
  */
 function withoutShell(item: Item, service: ManagedService): Item {
   const [list, kind, text, ...commands] = item
-  if (kind !== 'database' || !commands.some((one) => one.includes('airflow connections export'))) return item
+  if (
+    kind !== 'database' ||
+    !commands.some((one) => typeof one === 'string' && one.includes('airflow connections export'))
+  )
+    return item
   const needed = /, and may contain (.*?)\. Export/.exec(text)?.[1]
   return [
     list,
     kind,
     `Plenum cannot read the ${SERVICE_TITLES[service]} database${needed === undefined ? '' : `, which may contain ${needed}`}. Its connections and variables keep working unless Vault has an entry with the same ID${list === 'left' ? '. To continue without the database, run' : ''}`,
-    ...commands.filter((one) => one.includes('--skip database')),
+    ...commands.filter((one) => typeof one !== 'string' && one.flags.includes('--skip database')),
   ]
 }

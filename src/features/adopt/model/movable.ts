@@ -12,6 +12,7 @@ import {
 import { type CodeFile, objectOfName, type Use } from '../../../sources/dags/index.ts'
 import type { FoundEntry } from '../../../sources/read/index.ts'
 import { matchesText } from '../../../sources/read/patterns.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** A connection or variable that is not moved to Vault. */
 export interface UnmovedEntry {
@@ -86,7 +87,7 @@ function whyHeld(
   if (isOnlyDefault(found))
     return {
       reason: 'shell',
-      text: 'the value is only a default, which the shell can override each time Airflow starts. Set the variable in .env so that `plenum adopt` can move it',
+      text: `the value is only a default, which the shell can override each time Airflow starts. Set the variable in .env so that ${plenum('adopt')} can move it`,
     }
   if (kind === 'name' || kind === 'secret') return undefined
   if (setter !== undefined)

@@ -3,7 +3,7 @@ import type { RawRow } from '../../../airflow/db/index.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
 import { isSameData, type RowEdit, rowEdit, storeOf } from '../../../sources/clean-up/index.ts'
 import { type FoundEntry, isSelected, type RowReader } from '../../../sources/read/index.ts'
-import { type Item, RERUN_ADOPT, someOf } from './step.ts'
+import { type Item, type Rerun, rerunAdopt, someOf } from './step.ts'
 
 export interface RowName {
   readonly kind: 'connection' | 'variable'
@@ -51,10 +51,7 @@ export function editingRows(savesConnections: boolean): string {
 export function* rowItems(
   rows: readonly RowName[],
   outcome: RowsOutcome | undefined,
-  {
-    command = `${RERUN_ADOPT} --remove-rows`,
-    savesConnections = false,
-  }: { command?: string; savesConnections?: boolean },
+  { command = rerunAdopt('--remove-rows'), savesConnections = false }: { command?: Rerun; savesConnections?: boolean },
 ): Generator<Item> {
   const ids = (some: readonly RowName[]): string => someOf(some.map(({ id }) => id))
   if (outcome === undefined && rows.length > 0)

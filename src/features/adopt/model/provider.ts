@@ -5,7 +5,7 @@
 import { posix } from 'node:path'
 import { shellQuote } from '../../../airflow/index.ts'
 import type { Draft } from './draft.ts'
-import { NotWirable, RERUN_ADOPT } from './step.ts'
+import { NotWirable, rerunAdopt } from './step.ts'
 
 export const PROVIDER = 'apache-airflow-providers-hashicorp'
 
@@ -71,7 +71,7 @@ export function addRequirement(draft: Draft, file: string, name: string, version
     : tool && addCommand(tool, posix.dirname(file), name + versions)
   throw new NotWirable(
     `${generated} is a generated file. Add ${name}${versions} to ${hasSource ? source : 'the file that it is generated from'}, then generate it again`,
-    [...(command === undefined ? [] : [command]), RERUN_ADOPT],
+    [...(command === undefined ? [] : [command]), rerunAdopt()],
   )
 }
 

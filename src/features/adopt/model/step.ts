@@ -2,6 +2,8 @@
 import { NotEditable } from '../../../hub/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { abridged } from '../../../base/text/plural.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
+import { shellQuote } from '../../../base/text/shell-quote.ts'
 
 export interface Step {
   /** The category of the step. */
@@ -25,20 +27,30 @@ export interface Step {
  * A step, and the list to print it in. Steps in `left` must be done to finish the adoption, while `notes` are
  * informational.
  */
-export type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: string[]]
+export type Item = readonly [list: 'left' | 'notes', kind: Step['kind'], text: string, ...commands: Suggested[]]
 
-/**
- * The command that reruns `plenum adopt`. Before a suggested command with this prefix is printed, the flags of the
- * current run are added to it.
- */
-export const RERUN_ADOPT = 'plenum adopt --allow-dirty'
-export const REMOVE_OLD: string = `${RERUN_ADOPT} --remove-old`
+/** A new run of `plenum adopt`. It is printed with these flags, and with those of the current run. */
+export interface Rerun {
+  /** Each with its value, such as `--skip wiring`. */
+  readonly flags: readonly string[]
+  readonly environment?: string
+}
+
+export type Suggested = string | Rerun
+
+export const rerunAdopt = (...flags: string[]): Rerun => ({ flags })
+export const exceptFlags = (ids: readonly string[]): string[] => ids.map((id) => `--except ${shellQuote(id)}`)
+
+export function suggestedText(command: Suggested): string {
+  if (typeof command === 'string') return command
+  return commandLine(['adopt --allow-dirty', ...command.flags].join(' '), command.environment)
+}
 
 /** Thrown when Airflow cannot be connected to Vault yet. `commands` lists what the user must run first. */
 export class NotWirable extends NotEditable {
-  readonly commands: readonly string[]
+  readonly commands: readonly Suggested[]
 
-  constructor(message: string, commands: readonly string[]) {
+  constructor(message: string, commands: readonly Suggested[]) {
     super(message)
     this.commands = commands
   }
@@ -54,9 +66,4 @@ const MAX_NAMES = 6
 /** Formats a deduplicated, truncated list of names, such as "a, b, c and 4 more". */
 export function someOf(names: Iterable<string>): string {
   return abridged([...new Set(names)], MAX_NAMES)
-}
-
-/** Adds `-e` to a Plenum command, unless the environment is the default. */
-export function inEnvironment(command: string, { environment }: { readonly environment: string }): string {
-  return environment === 'dev' ? command : `${command} -e ${environment}`
 }

@@ -4,7 +4,7 @@ import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
 import { isMapping } from '../../../hub/value.ts'
 import { type Container, isGeneratedComposeFile } from '../../../sources/read/index.ts'
 import type { SharedYaml } from './shared-yaml.ts'
-import { NotWirable, RERUN_ADOPT } from './step.ts'
+import { NotWirable, rerunAdopt } from './step.ts'
 
 export interface VaultService {
   /** The generated file that the service extends, relative to the first compose file. */
@@ -16,7 +16,7 @@ export interface VaultService {
 /** Thrown if the compose files rule out the Vault service, but not the embedded server. */
 export class ServiceUnfit extends NotWirable {
   constructor(message: string) {
-    super(message, [RERUN_ADOPT])
+    super(message, [rerunAdopt()])
   }
 }
 

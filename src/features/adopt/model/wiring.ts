@@ -6,7 +6,7 @@
  * does not import that store's secrets, so switching backends would cut Airflow off from them.
  */
 import { posix } from 'node:path'
-import { BACKEND_CLASS_VARIABLES, IMPORT_BACKEND } from '../../../airflow/other-backend.ts'
+import { BACKEND_CLASS_VARIABLES, importBackend } from '../../../airflow/other-backend.ts'
 import { BACKEND, PLENUM_BACKEND, shellQuote } from '../../../airflow/settings.ts'
 import { backendFolders } from '../../../airflow/backend-folders.ts'
 import type { Hub } from '../../../hub/index.ts'
@@ -19,9 +19,10 @@ import { ignoreFilesOf, withRunFolderIgnored } from '../../../core/runtime/docke
 import type { Draft } from './draft.ts'
 import { formatOf, setSetting, settingsIn } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
-import { NotWirable } from './step.ts'
+import { NotWirable, rerunAdopt } from './step.ts'
 import { OLD_KEYS_VARIABLE } from './vault-service.ts'
 import { jsonObjectOf } from '../../../airflow/index.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export interface Wiring extends ComposeWiring {
   readonly deployment: Deployment
@@ -99,7 +100,7 @@ export function importVaultCommands(kwargs: Kwargs | undefined): string[] {
   const unknown = OBJECT_KINDS.map((kind) => ({ kind, mount: 'MOUNT', path: 'FOLDER', isVersioned: true }))
   return (known.length > 0 ? known : unknown).map(({ kind, mount, path, isVersioned }) =>
     [
-      'plenum import vault --from-address URL --from-token-file FILE',
+      commandLine('import vault --from-address URL --from-token-file FILE'),
       `--mount ${shellQuote(mount)} --prefix ${shellQuote(path)} --${kind}s-path ${shellQuote(path)}`,
       ...(isVersioned ? [] : ['--kv-version 1']),
     ].join(' '),
@@ -112,7 +113,7 @@ export function importCommands({ settings }: Facts, { kind }: Deployment, kwargs
   const known = classes.filter(({ value }) => value.includes('.'))
   if (known.length > 0 && known.every(({ value }) => value.includes(BACKEND) || value.includes(PLENUM_BACKEND)))
     return importVaultCommands(kwargs)
-  return [kind === 'helm' ? `${IMPORT_BACKEND} --kubectl` : IMPORT_BACKEND]
+  return [kind === 'helm' ? `${importBackend()} --kubectl` : importBackend()]
 }
 
 /** Where Airflow finds the hub's entries. */
@@ -139,7 +140,7 @@ export function requireNoOtherStore(
   place: HubVaultLocation,
   importers: readonly string[],
 ): void {
-  const commands = [...importers, 'plenum adopt --allow-dirty']
+  const commands = [...importers, rerunAdopt()]
   for (const path of files) {
     if (formatOf(path) === undefined) {
       if (!/^[^#]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(draft.read(path))) continue

@@ -2,22 +2,25 @@
  * A chart is adopted in two steps. The first leaves the old values in place, so that a rollback works. `--remove-old` is
  * the second.
  */
-import { shellQuote } from '../../../airflow/index.ts'
 import { executorOf, hiddenOptions } from '../../../core/kubernetes/chart.ts'
 import { HUB_FILE } from '../../../core/runtime/open-hub.ts'
 import { accessOf, admitsAccount, readersOf } from '../../../hub/index.ts'
 import { caselessKey, readingCode } from '../../../sources/clean-up/index.ts'
 import { variablesInValues } from '../chart/chart-steps.ts'
 import { chartValues } from '../model/chart/chart-files.ts'
-import { type Item, REMOVE_OLD, someOf, type Step, stillNeeded } from '../model/step.ts'
+import { exceptFlags, type Item, type Rerun, rerunAdopt, someOf, type Step, stillNeeded } from '../model/step.ts'
 import type { Planned, PlanOptions } from './plan.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 /** The checks of `--remove-old` that need no probe. `left` has the steps that remain of the adoption. */
 export function requireRemovable(planned: Planned, left: readonly Step[]): void {
   const { release, live, hub, database } = planned.survey
   if (release === undefined) throw new Error('only a release has old values')
   if (hub.current === undefined || planned.before.some(({ readsHub }) => !readsHub))
-    throw stillNeeded('the values are not connected to Vault yet', 'run `plenum adopt` first, and upgrade the release')
+    throw stillNeeded(
+      'the values are not connected to Vault yet',
+      `run ${plenum('adopt')} first, and upgrade the release`,
+    )
   if (live === undefined)
     throw stillNeeded(
       `release ${release.name} was not found in namespace ${release.namespace}`,
@@ -31,7 +34,7 @@ export function requireRemovable(planned: Planned, left: readonly Step[]): void 
   if (accounts.length > 0)
     throw stillNeeded(
       `tasks choose service accounts that cannot log in to Vault: ${someOf(accounts)}`,
-      `add them to airflow_auth or team_auth in ${HUB_FILE}, and run \`plenum apply\``,
+      `add them to airflow_auth or team_auth in ${HUB_FILE}, and run ${plenum('apply')}`,
     )
 }
 
@@ -70,12 +73,11 @@ export function* oldValueItems(planned: Planned, { removeOld, except = [] }: Pla
         'notes',
         'value',
         `The old values stay in the chart and in Airflow's database, so that you can roll back. Once Airflow reads from Vault, editing them has no effect.${exposed} After the upgrade, remove them${survey.release.isGuess ? ', and name the release with --release and --namespace' : ''}`,
-        REMOVE_OLD,
+        rerunAdopt('--remove-old'),
       ]
     return
   }
-  const keeping = (ids: readonly string[]): string =>
-    [REMOVE_OLD, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')
+  const keeping = (ids: readonly string[]): Rerun => rerunAdopt('--remove-old', ...exceptFlags(ids))
   const inValues = variablesInValues(chartValues(project.draft, project.deployment), except)
   const edited = held.flatMap((one) =>
     one.reason === 'in-vault' && inValues.some((other) => caselessKey(other) === caselessKey(one)) ? one.id : [],
@@ -85,7 +87,7 @@ export function* oldValueItems(planned: Planned, { removeOld, except = [] }: Pla
       'left',
       'value',
       `The chart has values that Vault never had for ${someOf(edited)}. Airflow gets Vault's. Delete them from the chart, or replace Vault's`,
-      `${REMOVE_OLD} --overwrite`,
+      rerunAdopt('--remove-old', '--overwrite'),
     ]
   const shared = new Set(hub.entries.filter(({ sharedWith }) => sharedWith === 'all').map(caselessKey))
   const exposed = inValues.flatMap((one) => (hub.teams === undefined || shared.has(caselessKey(one)) ? [] : one.id))
@@ -101,6 +103,6 @@ export function* oldValueItems(planned: Planned, { removeOld, except = [] }: Pla
       'notes',
       'deployment',
       'Do not roll back past the revision that runs now, because earlier ones may need what was removed. To go back further, restore the old values and rows first',
-      'plenum adopt --undo',
+      commandLine('adopt --undo'),
     ]
 }

@@ -8,7 +8,7 @@
 import { acceptedEntries } from '../model/accepted.ts'
 import type { Snapshot } from '../model/draft.ts'
 import { type UnmovedEntry } from '../model/movable.ts'
-import { NotWirable } from '../model/step.ts'
+import { NotWirable, rerunAdopt } from '../model/step.ts'
 import { ServiceUnfit } from '../model/vault-service.ts'
 import { ignoreInBuilds, importVaultCommands } from '../model/wiring.ts'
 import { shellQuote } from '../../../airflow/index.ts'
@@ -43,6 +43,7 @@ import { declare, draftOldValues } from './declare.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
 import { choosePackage, NO_PACKAGE, type PackageChoice } from '../chart/choose-package.ts'
 import { planKeys } from '../chart/move-keys.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOptions {
   readonly overwrite?: boolean | undefined
@@ -132,8 +133,8 @@ function refusalFor({ id, change, text }: LookupChange, { oldKwargs, stores }: S
   const fix =
     change === 'lost' || stores.otherBackend.size > 0
       ? importVaultCommands(oldKwargs)
-      : [`plenum why ${shellQuote(id)}`]
-  return new NotWirable(text, [...fix, 'plenum adopt --allow-dirty'])
+      : [commandLine(`why ${shellQuote(id)}`)]
+  return new NotWirable(text, [...fix, rerunAdopt()])
 }
 
 async function attempt(

@@ -10,6 +10,7 @@ import { chartValues } from '../model/chart/chart-files.ts'
 import { type VaultOptions, withVaultOptions } from '../model/chart/chart-logins.ts'
 import { someOf } from '../model/step.ts'
 import type { Project } from './project.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export interface ChartOptions extends VaultOptions, ReleaseOptions {
   /** How pods log in. Default: `kubernetes` if `vaultAddress` is set, otherwise the method in plenum.yaml. */
@@ -89,7 +90,7 @@ export function validateChartOptions(
       'remove airflow_auth, or omit --login',
     )
   if (target.kind !== 'remote' && (warnings.length > 0 || chartFlags(options).length > 0))
-    throw usageError(NO_EMBEDDED, `specify your Vault: \`${WITH_VAULT}\``)
+    throw usageError(NO_EMBEDDED, `specify your Vault: \`${adoptWithVault()}\``)
   if (warnings.length > 0 && deployment.chart?.isOfficial === true && options.airflowVersion === undefined)
     throw usageError(
       "the chart values do not show the Airflow version, which Plenum needs to determine the chart's service accounts",
@@ -121,7 +122,7 @@ export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['
 }
 
 export const NO_EMBEDDED = 'pods cannot reach the embedded server'
-export const WITH_VAULT = 'plenum adopt -e prod --vault-address URL'
+export const adoptWithVault = (): string => commandLine('adopt --vault-address URL', 'prod')
 
 /** Describes what is missing from the pods' auth method, with the script that sets it up. */
 export interface AuthMethodProblem {

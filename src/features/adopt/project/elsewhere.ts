@@ -9,6 +9,7 @@ import { HUB_FILE, shown, type EnvironmentOptions } from '../../../core/runtime/
 import { Project } from './project.ts'
 import { repositoryOf } from '../../../base/system/git.ts'
 import { isInside } from '../../../base/system/programs.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function whereToRun(
   path: string,
@@ -47,6 +48,6 @@ export function whereToRun(
   const mounted = project.airflow().flatMap(({ runsDags, mounts }) => (runsDags ? mounts : []))
   const above = mounted.find(({ source }) => !isInside(project.folder, source) && isInside(root, source))
   if (above === undefined) return undefined
-  const text = `Airflow also mounts ${shown(above.source)}, and code in that folder may depend on the values that would be moved. Run \`plenum adopt\` on the whole repository`
+  const text = `Airflow also mounts ${shown(above.source)}, and code in that folder may depend on the values that would be moved. Run ${plenum('adopt')} on the whole repository`
   return { kind: 'wiring', text, commands: [withFiles(root, deployment)] }
 }

@@ -4,6 +4,7 @@ import { type LeftAlone, leftAloneOf } from '../../../core/reconcile/up-report.t
 import type { ImportedEntry } from '../../../sources/read/index.ts'
 import { planImport } from '../../import/index.ts'
 import { executeOrFail, type StoreSession } from './create-missing.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * `versions` has, by address, the version that the caller decided on. A secret keeps the fields that are not given.
@@ -28,6 +29,6 @@ function refusalOf({ address, action, cas, returns = [] }: Change, seen: number 
   if (action === 'create' || cas !== seen)
     return { address, text: 'it changed in Vault while this command ran', hint: 'run the command again' }
   if (returns.length === 0) return undefined
-  const hint = 'to go back on purpose, use `plenum restore`'
+  const hint = `to go back on purpose, use ${plenum('restore')}`
   return { address, text: 'that value was replaced or revoked in this Vault', hint }
 }

@@ -3,10 +3,11 @@ import type { Plan } from '../../../core/plan/index.ts'
 import { accessOf, centralReader, roleOf } from '../../../hub/index.ts'
 import { caselessKey } from '../../../sources/clean-up/index.ts'
 import type { Remark } from '../model/draft.ts'
-import { inEnvironment, type Item, someOf } from '../model/step.ts'
+import { type Item, someOf } from '../model/step.ts'
 import type { Planned } from '../plan/plan.ts'
 import type { DeclaredInPlace } from '../in-place/declare-entries.ts'
 import { describeFolders } from '../in-place/model/own-backend.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 /** What the owners of a shared Vault would want to know before the user confirms. */
 export function cautionsOf(changes: Plan['changes']): Remark[] {
@@ -40,7 +41,7 @@ export function* keptLoginNotes(planned: Planned, inPlace: DeclaredInPlace): Gen
     'notes',
     'proof',
     `Not checked: ${unseen ? `${unseen}, and ` : ''}whether Airflow's login can read the entries. To ask Airflow, run`,
-    inEnvironment(`plenum verify${planned.survey.release === undefined ? '' : ' --kubectl'}`, planned.hub),
+    commandLine(`verify${planned.survey.release === undefined ? '' : ' --kubectl'}`, planned.hub.environment),
   ]
   const unread = (['connection', 'variable'] as const).filter((kind) => folders && folders[`${kind}s`] === undefined)
   for (const kind of unread)
@@ -73,6 +74,6 @@ function* otherValues({ survey, hub }: Planned, unread: readonly string[]): Gene
     'notes',
     'value',
     `Airflow still gets what Vault lacks from its environment and database${inFiles}. To move those values, attach the policy, then run this where the files have this environment's values`,
-    [inEnvironment('plenum adopt --wired', hub), ...unread.map((kind) => `--except '${kind}:*'`)].join(' '),
+    [commandLine('adopt --wired', hub.environment), ...unread.map((kind) => `--except '${kind}:*'`)].join(' '),
   ]
 }

@@ -1,11 +1,12 @@
 /** The steps and notes about the variables that a chart's pods get from Vault. Pure. */
 import { envVarsOf } from '../../../hub/env-vars.ts'
 import { storedText } from '../env/model/env-entries.ts'
-import { inEnvironment, type Item, someOf } from '../model/step.ts'
+import { type Item, someOf } from '../model/step.ts'
 import type { Planned } from '../plan/plan.ts'
 import { shellQuote } from '../../../airflow/index.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { caselessKey } from '../../../sources/clean-up/index.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export function* keyItems(planned: Planned): Generator<Item> {
   const { packaging, hub, survey, env, opened } = planned
@@ -24,7 +25,7 @@ export function* keyItems(planned: Planned): Generator<Item> {
       'left',
       'value',
       `Pods get ${someOf(lacking)} only from this Vault, which has no value. Set each before you upgrade the release`,
-      ...lacking.map((name) => inEnvironment(`plenum set ${name}`, hub)),
+      ...lacking.map((name) => commandLine(`set ${name}`, hub.environment)),
     ]
   const known = new Set(survey.early.hub.entries.map(caselessKey))
   const added = [
@@ -37,7 +38,7 @@ export function* keyItems(planned: Planned): Generator<Item> {
       'notes',
       'value',
       `plenum.yaml now lists ${someOf(added)}, so Airflow needs these from Vault in ${someOf(others)} too. Give each a value there`,
-      ...others.map((environment) => inEnvironment('plenum set NAME', { environment })),
+      ...others.map((environment) => commandLine('set NAME', environment)),
     ]
 }
 

@@ -18,9 +18,10 @@ import type { Snapshot } from '../model/draft.ts'
 import { formatOf } from '../model/settings.ts'
 import type { Project } from '../project/project.ts'
 import { isDistinctive } from '../model/file-secrets.ts'
-import { inEnvironment, type Item, RERUN_ADOPT, someOf } from '../model/step.ts'
+import { type Item, rerunAdopt, someOf } from '../model/step.ts'
 import type { Planned, PlanOptions } from '../plan/plan.ts'
 import type { SecretCount, StayedSecret } from '../model/secret-count.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 /** Returns the variables that leave each env file. `wired` is the draft before any value was removed. */
 function departedNames(project: Project, wired: Snapshot): Map<string, Set<string>> {
@@ -47,8 +48,8 @@ export function readersOf({ survey, project, env, hub, wired }: Planned): OtherR
   ])
   const departures = [...names].map((name): Departure => {
     const owner = moves.find((one) => one.name === name)?.at.project
-    const command = hub.hub.projects.length > 1 ? `plenum exec --project ${owner}` : 'plenum exec'
-    const exec = owner && inEnvironment(command, hub)
+    const command = hub.hub.projects.length > 1 ? `exec --project ${owner}` : 'exec'
+    const exec = owner && commandLine(command, hub.environment)
     return { name, exec, files: departed.flatMap(([path, gone]) => (gone.has(name) ? path : [])) }
   })
   const code = survey.code.filter(({ path }) => !moves.some(({ keyFile }) => keyFile === path))
@@ -84,7 +85,7 @@ export function* secretItems(planned: Planned, secrets: SecretCount, { skip = []
       'left',
       'value',
       `No secret can leave your files: ${blocked.why}. To move them, ${blocked.todo}`,
-      RERUN_ADOPT,
+      rerunAdopt(),
     ]
   if (after.some(({ readsHub }) => !readsHub) || project.draft.changed().length === 0) return
   const jobs = survey.code.filter(mayStartContainers)
@@ -94,7 +95,7 @@ export function* secretItems(planned: Planned, secrets: SecretCount, { skip = []
       'notes',
       'deployment',
       `If a job in ${someOf(jobs.map(({ path }) => path))} uses the containers, run this first${history}`,
-      'plenum up',
+      commandLine('up'),
     ]
   const services = someOf(env.moves.flatMap(containersOf))
   if (env.moves.length > 0)

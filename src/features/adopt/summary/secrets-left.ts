@@ -16,6 +16,7 @@ import { existsSync } from 'node:fs'
 import type { Project } from '../project/project.ts'
 import { NEEDED_BY_PROBES } from '../chart/move-options.ts'
 import { DATABASE_URL } from '../model/chart/chart-options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Call before the files are written. */
 export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount {
@@ -111,7 +112,7 @@ function reasonFor(
     (one) => holds(one.name, one.value.reveal(), parts.reveal()) && !env.held.some((it) => it.name === one.name),
   )
   if (isChart && (isKey || (removeOld !== true && (isImported || /FERNET_KEY$|metadataConnection/.test(name)))))
-    return { why: 'a rollback needs it', todo: 'after the upgrade, run `plenum adopt --remove-old`' }
+    return { why: 'a rollback needs it', todo: `after the upgrade, run ${plenum('adopt --remove-old')}` }
   const same = env.held.filter((one) => holds(one.name, one.value.reveal(), parts.reveal()))
   const own = same.find((one) => one.name === name)
   const entry = held.find((one) =>

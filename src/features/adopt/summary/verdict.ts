@@ -13,7 +13,16 @@ import { editingRows, oldRows, rowItems, type RowsOutcome } from '../model/old-r
 import type { UnmovedEntry } from '../model/movable.ts'
 import { isComposeServer } from '../survey/database.ts'
 import { chartFlags } from '../project/chart-release.ts'
-import { REMOVE_OLD, RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf, type Step } from '../model/step.ts'
+import {
+  exceptFlags,
+  type Item,
+  NotWirable,
+  rerunAdopt,
+  someOf,
+  type Suggested,
+  suggestedText,
+  type Step,
+} from '../model/step.ts'
 import { shellQuote } from '../../../airflow/index.ts'
 import { caselessKey, isTest } from '../../../sources/clean-up/index.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
@@ -32,6 +41,7 @@ import { keepsOwnLogin } from '../../../hub/index.ts'
 import { declarationNotes, keptLoginNotes } from './in-place-notes.ts'
 import { secretItems } from './secret-items.ts'
 import { verificationItems } from './proof-items.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 export interface Verdict {
   readonly adopted: boolean
@@ -69,9 +79,9 @@ function inFirstAdoption(item: Item, { survey }: Planned): Item {
   const [list, kind, text, ...commands] = item
   if (kind === 'deployment' && survey.skip.length === 0) return ['notes', kind, text, ...commands]
   // These commands need the plenum.yaml that this run does not write.
-  const needsHub = commands.some((one) => /^plenum (?:airflow config|why) /.test(`${one} `))
+  const needsHub = commands.some((one) => /^plenum (?:airflow config|why) /.test(`${suggestedText(one)} `))
   if (list !== 'left' || kind !== 'wiring' || !needsHub || survey.hub.current !== undefined) return item
-  return [list, kind, text, `${RERUN_ADOPT} --skip wiring`, ...commands]
+  return [list, kind, text, rerunAdopt('--skip wiring'), ...commands]
 }
 
 function adoptionItems(planned: Planned, { secrets, proof, rows }: Outcome, options: PlanOptions): Item[] {
@@ -86,7 +96,7 @@ function adoptionItems(planned: Planned, { secrets, proof, rows }: Outcome, opti
 /** The only step of an adoption that was reverted, because Airflow's containers did not get the same values. */
 export function rejection(differences: readonly Difference[], options: PlanOptions): Step {
   const ids = [...new Set(differences.flatMap(({ id }) => id ?? []))]
-  const command = [RERUN_ADOPT, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')
+  const command = rerunAdopt(...exceptFlags(ids))
   const advice = ids.length === 0 ? 'Fix this, then run' : 'To leave these values in their files, run'
   return {
     kind: 'proof',
@@ -99,30 +109,26 @@ export function rejection(differences: readonly Difference[], options: PlanOptio
  * Returns a function that adds this run's options to suggested `plenum adopt` commands. Otherwise a suggested command
  * could drop an option such as `--except`, and bring back the problem that the option solved.
  */
-function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
+function repeated(items: readonly Item[], options: PlanOptions): (command: Suggested) => string {
   const { skip = [], except = [], file = [], airflowService = [], wired } = options
-  const flagsOf = (command: string): string[] =>
-    command.startsWith(RERUN_ADOPT) ? command.slice(RERUN_ADOPT.length).split(/(?= --| -e )/) : []
   const excepts = items
-    .flatMap(([, , , ...commands]) => commands.flatMap(flagsOf))
-    .filter((one) => one.startsWith(' --except'))
+    .flatMap(([, , , ...commands]) => commands.flatMap((one) => (typeof one === 'string' ? [] : one.flags)))
+    .filter((one) => one.startsWith('--except'))
   const given = [
-    ...skip.map((step) => ` --skip ${step}`),
-    ...except.map((pattern) => ` --except ${shellQuote(pattern)}`),
-    ...(wired === true ? [' --wired'] : []),
-    ...(options.updateRelease === true ? [' --update-release'] : []),
-    ...(usesKubectl(options) ? [' --kubectl'] : []),
-    ...file.map((path) => ` --file ${shellQuote(path)}`),
-    ...airflowService.map((name) => ` --airflow-service ${shellQuote(name)}`),
-    ...chartFlags(options).map(([flag, value]) => ` ${flag} ${shellQuote(value)}`),
+    ...skip.map((step) => `--skip ${step}`),
+    ...except.map((pattern) => `--except ${shellQuote(pattern)}`),
+    ...(wired === true ? ['--wired'] : []),
+    ...(options.updateRelease === true ? ['--update-release'] : []),
+    ...(usesKubectl(options) ? ['--kubectl'] : []),
+    ...file.map((path) => `--file ${shellQuote(path)}`),
+    ...airflowService.map((name) => `--airflow-service ${shellQuote(name)}`),
+    ...chartFlags(options).map(([flag, value]) => `${flag} ${shellQuote(value)}`),
   ]
   return (command) => {
-    if (!command.startsWith(RERUN_ADOPT)) return command
-    const own = flagsOf(command)
-    return (
-      RERUN_ADOPT +
-      [...new Set([...given, ...own, ...(own.some((one) => excepts.includes(one)) ? excepts : [])])].join('')
-    )
+    if (typeof command === 'string') return command
+    const own = command.flags
+    const flags = new Set([...given, ...own, ...(own.some((one) => excepts.includes(one)) ? excepts : [])])
+    return suggestedText({ ...command, flags: [...flags] })
   }
 }
 
@@ -135,10 +141,10 @@ function* wiring(
       unready.script === undefined
         ? 'Specify a different auth mount in plenum.yaml'
         : "Ask Vault's administrator to run the script that this command prints to stdout"
-    yield ['left', 'wiring', `${unready.text}. ${how}, then run adopt again`, RERUN_ADOPT]
+    yield ['left', 'wiring', `${unready.text}. ${how}, then run adopt again`, rerunAdopt()]
   }
   const format = project.hasContainers ? ' compose' : project.deployment.kind === 'helm' ? ' helm' : ''
-  const byHand = [`plenum airflow config${format}`, `${RERUN_ADOPT} --wired`]
+  const byHand = [commandLine(`airflow config${format}`), rerunAdopt('--wired')]
   if (
     refusal !== undefined &&
     (isFirst || project.deployment.kind === 'helm' || after.some(({ readsHub }) => !readsHub))
@@ -159,7 +165,7 @@ function* wiring(
       'left',
       'value',
       `Pods would not find ${someOf(unapplied)} yet. Write these entries to Vault before you upgrade the release`,
-      inEnvironment('plenum apply', hub),
+      commandLine('apply', hub.environment),
     ]
   if (skip.length > 0) {
     const unwired =
@@ -170,17 +176,17 @@ function* wiring(
     yield [
       'notes',
       'wiring',
-      'Airflow uses Vault only when it is started with `plenum run`. Prefix each airflow command with `plenum run --`. If Airflow is also deployed elsewhere, configure it with the settings from `plenum airflow config`',
+      `Airflow uses Vault only when it is started with ${plenum('run')}. Prefix each airflow command with \`${commandLine('run')} --\`. If Airflow is also deployed elsewhere, configure it with the settings from ${plenum('airflow config')}`,
     ]
   if (wired === true)
     yield [
       'notes',
       'skipped',
       "Airflow's settings were not checked, because you passed --wired. To check that Airflow can read from Vault, run",
-      ...(hub.target.kind === 'embedded' ? [inEnvironment('plenum up --detach', hub)] : []),
-      inEnvironment(
-        `plenum verify${survey.release ? ' --kubectl' : keepsOwnLogin(hub.target) ? '' : ' --airflow PYTHON'}`,
-        hub,
+      ...(hub.target.kind === 'embedded' ? [commandLine('up --detach', hub.environment)] : []),
+      commandLine(
+        `verify${survey.release ? ' --kubectl' : keepsOwnLogin(hub.target) ? '' : ' --airflow PYTHON'}`,
+        hub.environment,
       ),
     ]
 }
@@ -208,14 +214,14 @@ function* remainingRows(
       'database',
       'No rows were deleted: --remove-rows must read the PostgreSQL or MySQL of a compose project',
     ]
-  if (survey.release !== undefined) return yield* rowItems([], outcome, { command: REMOVE_OLD })
+  if (survey.release !== undefined) return yield* rowItems([], outcome, { command: rerunAdopt('--remove-old') })
   const rows = opened.selection.entries.filter(({ origins }) => origins.some(({ place }) => place.kind === 'row'))
   if (rows.length > 0)
     yield [
       'notes',
       'database',
       `Airflow's database still contains rows for ${someOf(rows.map(({ id }) => id))}. ${editingRows(savesConnections)}. Airflow falls back to these old rows if an entry is removed or renamed, and with the provider's backend if Vault is stopped. Once Airflow is connected to Vault, remove the rows`,
-      inEnvironment(`plenum import finish airflow-db ${databaseFlags(survey)} --remove`, hub),
+      commandLine(`import finish airflow-db ${databaseFlags(survey)} --remove`, hub.environment),
     ]
 }
 
@@ -239,7 +245,7 @@ function* database({ survey, undefinedIds, held, isFirst }: Planned, options: Pl
     ...held.filter(({ reason }) => reason === 'unchecked'),
   ].map(({ id }) => id)
   const text = `Airflow's database was not read (${source.why})`
-  const commands = [...source.exports, RERUN_ADOPT]
+  const commands = [...source.exports, rerunAdopt()]
   const isOptional = ids.length === 0 || skip.includes('secrets')
   if (source.exports.length === 0)
     yield ['notes', 'database', `${text}. A real run imports its connections and variables`]
@@ -248,7 +254,7 @@ function* database({ survey, undefinedIds, held, isFirst }: Planned, options: Pl
       isOptional ? 'notes' : 'left',
       'database',
       `${usesKubectl(options) ? `Release ${release.name} was not found in namespace ${release.namespace}, so its` : "Airflow's"} database was not read${isOptional ? '' : `, and may contain ${someOf(ids)}`}. To import what was created in the UI from the running release${isOptional ? '' : ' (for a new release, pass --skip database instead)'}, run`,
-      `${RERUN_ADOPT} --kubectl`,
+      rerunAdopt('--kubectl'),
     ]
   else if (isOptional || (isFirst && skip.length === 0))
     yield [
@@ -263,7 +269,7 @@ function* database({ survey, undefinedIds, held, isFirst }: Planned, options: Pl
       'database',
       `${text}, and may contain ${someOf(ids)}. Export the database while Airflow is running. If it has no connections or variables, as in a fresh clone, run only the last command`,
       ...source.exports,
-      `${RERUN_ADOPT} --skip database`,
+      rerunAdopt('--skip database'),
     ]
 }
 
@@ -287,7 +293,7 @@ function* values(
       'left',
       'value',
       `These entries were not imported, because Airflow would get a different value than it does now: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
-      [RERUN_ADOPT, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
+      rerunAdopt(...exceptFlags(differing.map(({ id }) => id))),
     ]
   // If a file and Vault have different values, Airflow gets Vault's value under `plenum run` and the file's value
   // otherwise. Plenum does not know how Airflow is started, so the user must choose which value to keep.
@@ -302,8 +308,8 @@ function* values(
     yield [
       'left',
       'value',
-      `Vault and a project file have different values for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}. Under \`plenum run\`, Airflow gets Vault's value. Delete the line from the file, or overwrite the value in Vault`,
-      `${RERUN_ADOPT} --overwrite`,
+      `Vault and a project file have different values for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}. Under ${plenum('run')}, Airflow gets Vault's value. Delete the line from the file, or overwrite the value in Vault`,
+      rerunAdopt('--overwrite'),
     ]
   const byText = new Map<string, UnmovedEntry[]>()
   for (const one of wanted)
@@ -316,7 +322,7 @@ function* values(
       'notes',
       'value',
       `These entries are in Vault, but are still defined in a file too: ${someOf(copies)}. To see why, run`,
-      'plenum adopt --dry-run',
+      commandLine('adopt --dry-run'),
     ]
   const filled = new Set(opened.selection.entries.map(caselessKey))
   const lacking = survey.valueless.filter((one) => one.kind !== 'secret' && !filled.has(caselessKey(one)))
@@ -330,19 +336,19 @@ function* values(
       'notes',
       'value',
       `These entries were not checked, because they may exist only in the Vault that runs under docker compose: ${ids}`,
-      `plenum verify -e ${environment}`,
+      commandLine('verify', environment),
     ]
   else
     yield [
       'left',
       'value',
-      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? 'If you moved the entries to another project, run `plenum apply`. ' : ''}${survey.release === undefined ? FROM_ELSEWHERE : 'Add the values before you upgrade the release'}`,
-      ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
+      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? `If you moved the entries to another project, run ${plenum('apply')}. ` : ''}${survey.release === undefined ? fromElsewhere() : 'Add the values before you upgrade the release'}`,
+      ...lacking.map(({ kind, id }) => commandLine(`add ${kind} ${shellQuote(id)}`, environment)),
     ]
 }
 
-const FROM_ELSEWHERE =
-  'If an env file has the values, run `plenum up --from FILE`. If this is a shallow clone, fetch the full git history and run `plenum up`. Otherwise use `plenum backup restore` (docs/operate/backup.md), or add the values'
+const fromElsewhere = (): string =>
+  `If an env file has the values, run ${plenum('up --from FILE')}. If this is a shallow clone, fetch the full git history and run ${plenum('up')}. Otherwise use ${plenum('backup restore')} (docs/operate/backup.md), or add the values`
 
 /**
  * The codes of findings that this report omits. Another step reports some of them, and the rest are unrelated to
@@ -371,7 +377,7 @@ function* sources({ opened, survey }: Planned, { skip = [], except = [] }: PlanO
     const ids = all.flatMap(({ id }) => (id === undefined ? [] : (objectOfName(id)?.id ?? id)))
     const message = `${someOf(all.map(({ where }) => where.replace(/(:\d+):1$/, '$1')))}: ${text}${hint === undefined ? '' : `; ${hint}`}`
     if (DEFECTS.has(code)) yield ['notes', 'defect', message]
-    else yield ['left', 'source', message, [RERUN_ADOPT, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')]
+    else yield ['left', 'source', message, rerunAdopt(...exceptFlags(ids))]
   }
 }
 
@@ -395,12 +401,14 @@ function* defects({ survey, project }: Planned): Generator<Item> {
 function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Planned): Generator<Item> {
   const { environment } = connection ?? hub
   const add = ({ kind, id, project: owner, connType }: UndefinedEntry): string =>
-    [
-      `plenum add ${kind} ${shellQuote(id)}`,
-      ...(connType === undefined ? [] : [`--type ${connType}`]),
-      ...(hub.hub.projects.length > 1 ? [`--project ${owner}`] : []),
-      ...(environment === 'dev' ? [] : [`-e ${environment}`]),
-    ].join(' ')
+    commandLine(
+      [
+        `add ${kind} ${shellQuote(id)}`,
+        ...(connType === undefined ? [] : [`--type ${connType}`]),
+        ...(hub.hub.projects.length > 1 ? [`--project ${owner}`] : []),
+      ].join(' '),
+      environment,
+    )
   const isRead = ['read', 'exported', 'none'].includes(survey.database.state)
   const isFile = (path: string | undefined): boolean =>
     /\.(?:json|ya?ml)$/.test(path ?? '') && !/compose/.test(path ?? '')
@@ -416,7 +424,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
       'notes',
       'undefined',
       'Some files contain connections or variables but were not read. Import each file whose values this Airflow uses',
-      ...files.map((file) => inEnvironment(`plenum import airflow-export ${shellQuote(file)}`, { environment })),
+      ...files.map((file) => commandLine(`import airflow-export ${shellQuote(file)}`, environment)),
     ]
   const groups: readonly (readonly [string, (one: UndefinedEntry) => boolean])[] = [
     [

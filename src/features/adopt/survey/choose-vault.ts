@@ -4,12 +4,13 @@
  * Invariant: a project that has a plenum.yaml keeps its Vault, unless the user passes `--vault service`.
  */
 import { OLD_ENVIRONMENT, withService } from '../model/environments.ts'
-import { inEnvironment, type Item } from '../model/step.ts'
+import { type Item } from '../model/step.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { HUB_FILE, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { whyNoService } from '../../../core/runtime/service/docker.ts'
 import { hasOldEnvironment } from '../upgrade/old-environment.ts'
 import type { Project } from '../project/project.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface VaultChoiceOptions {
   /** Default: `service` for a new compose or Astro project, if Docker can run it. */
@@ -37,7 +38,7 @@ interface Options extends VaultChoiceOptions {
   readonly wires: boolean
 }
 
-const MOVE = 'plenum adopt --vault service'
+const MOVE = 'adopt --vault service'
 
 /** `current` is undefined if the project has no plenum.yaml. @throws {CommandError} */
 export async function chooseVault(
@@ -58,12 +59,12 @@ export async function chooseVault(
   if (vault === 'embedded' && kind === 'service')
     throw usageError(
       `${HUB_FILE} already uses the Vault service, and its values cannot be moved to the embedded server`,
-      'run `plenum adopt --undo` first',
+      `run ${plenum('adopt --undo')} first`,
     )
   const isRequired = vault === 'service' || kind === 'service'
   if (vault === 'embedded' || (!isRequired && !wires)) return {}
   if (!isRequired && current !== undefined) {
-    const text = `To have one Vault that starts with Airflow's containers, run \`${inEnvironment(MOVE, current)}\``
+    const text = `To have one Vault that starts with Airflow's containers, run ${plenum(MOVE, current.environment)}`
     return { note: ['notes', 'wiring', text] }
   }
   if (host !== '127.0.0.1') {
@@ -83,7 +84,7 @@ export async function chooseVault(
 }
 
 export function embeddedBecause(why: string): VaultChoice {
-  const text = `Airflow uses the embedded server, which you must start after each reboot: ${why}. To switch to the Vault service later, run \`${MOVE}\``
+  const text = `Airflow uses the embedded server, which you must start after each reboot: ${why}. To switch to the Vault service later, run ${plenum(MOVE)}`
   return { note: ['notes', 'wiring', text] }
 }
 

@@ -59,6 +59,7 @@ import { readEntryOrNothing, requireOwnVault } from '../store/own-vault.ts'
 import { homesIn, hasStore, newStoreName } from '../../../core/runtime/store-location.ts'
 import { runPath } from '../../../core/runtime/run-folder.ts'
 import { readingOfSecrets } from './secret-variables.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export type AdoptStep = 'secrets' | 'database' | 'wiring' | 'code' | 'proof'
 
@@ -149,7 +150,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   if (options.wired === true && !existsSync(first.at(HUB_FILE)))
     throw usageError(
       `cannot use --wired: ${HUB_FILE} does not exist yet, so Airflow cannot already be using the hub's Vault`,
-      'run `plenum adopt --skip wiring`, apply the settings that `plenum airflow config` prints, then use --wired',
+      `run ${plenum('adopt --skip wiring')}, apply the settings that ${plenum('airflow config')} prints, then use --wired`,
     )
   const closed = await readClosedConfigs(first, signal)
   const settings = options.skip?.includes('wiring') ? [] : first.settings.filter((one) => !closed.has(one))

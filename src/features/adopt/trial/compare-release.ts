@@ -20,12 +20,13 @@ import type { Planned } from '../plan/plan.ts'
 import type { LiveRelease } from '../survey/live-release.ts'
 import { envVarsOf } from '../../../hub/env-vars.ts'
 import { isDelivered } from '../chart/move-keys.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
-const CHOICES: Choices = {
+const choices = (): Choices => ({
   code: 'adopt-not-in-vault',
-  keep: 'run this command again with --overwrite. A value that is not in the values files or the database needs `plenum set`',
+  keep: `run this command again with --overwrite. A value that is not in the values files or the database needs ${plenum('set')}`,
   accept: 'run this command again with --accept-vault',
-}
+})
 
 const WITHOUT_KUBECTL: Gap = {
   message: 'the running pods, their Secrets and their database',
@@ -90,7 +91,7 @@ export async function requireReleaseUnchanged(
   }
   const comparison = compareValues(isFirst ? today : ofVariables, names)
   // Adopt has another reason not to connect the pods, and says what to do about it.
-  if (connection !== undefined || comparison.changed.length > 0) requireSameValues(comparison, CHOICES, options)
+  if (connection !== undefined || comparison.changed.length > 0) requireSameValues(comparison, choices(), options)
 }
 
 async function inPods(

@@ -27,6 +27,7 @@ import { resolveServices } from '../project/resolved.ts'
 import { stackOf } from '../survey/database.ts'
 import { namesOf } from '../survey/entries.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const INSTALLS_AT_START = /\bpip3? +install\b/
 
@@ -87,12 +88,12 @@ async function whyNoTrial(
   if (survey.oldStore !== undefined)
     return { why: 'the values are moving to the Vault service', todo: 'run adopt again' }
   if ((connection?.environment ?? hub.environment) !== hub.environment)
-    return { why: 'it reads another environment', todo: 'run `plenum adopt --vault service`' }
+    return { why: 'it reads another environment', todo: `run ${plenum('adopt --vault service')}` }
   if (roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)).login !== undefined)
     return { why: "it logs in with its platform's token", todo: 'list it under env_vars yourself' }
   const running = hub.target.kind === 'embedded' ? await findRunning(hub.run) : undefined
   if (running !== undefined && running.containers === undefined)
-    return { why: 'the running embedded server is closed to containers', todo: `run \`plenum down\`, ${AGAIN}` }
+    return { why: 'the running embedded server is closed to containers', todo: `run ${plenum('down')}, ${AGAIN}` }
   const isAstroService = project.deployment.kind === 'astro' && hub.target.kind === 'service'
   if (isAstroService && (await findRunningService(hub, signal)) !== undefined)
     return { why: "Vault is running in Astro's network", todo: `run \`astro dev stop\`, ${AGAIN}` }

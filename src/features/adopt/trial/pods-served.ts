@@ -5,7 +5,6 @@ import { VOLUME } from '../../../core/kubernetes/pod-setup.ts'
 import { requireServed } from '../../../core/probe/served.ts'
 import { verifyWithCredentials } from '../../../core/reconcile/verify-roles.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
-import { commandLineFor } from '../../../core/runtime/open-hub.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { findPodWorkloads } from '../../../core/workloads/pods.ts'
 import { accessOf, optionKey } from '../../../hub/index.ts'
@@ -13,6 +12,7 @@ import type { ReleaseFacts } from '../survey/chart-names.ts'
 import type { LiveRelease } from '../survey/live-release.ts'
 import { someOf, stillNeeded } from '../model/step.ts'
 import type { Planned } from '../plan/plan.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * Requires that every workload gets Vault's current values from Vault. At the stage `before`, what this run imports is
@@ -40,7 +40,7 @@ export async function requirePodsServed(
       ? planned.env.leaving?.includes(id)
       : kind !== 'option' && (stage === 'imported' || stores.vault.has(`${kind}:${id}`)),
   )
-  const verify = `run \`${commandLineFor('verify --kubectl', hub)}\` for details`
+  const verify = `run ${plenum('verify --kubectl', hub.environment)} for details`
   const options = [...planned.options.switched].map(([option, value]) => {
     const id = hub.hub.airflow.options.get(option)
     const isStored = id !== undefined && (stage === 'imported' || stores.vault.has(`secret:${id}`))

@@ -46,6 +46,7 @@ import { requireOwnVault } from '../store/own-vault.ts'
 import { conflictsInValues, switchedOptions } from './undo-chart.ts'
 import { warnOfLostVariables } from '../env/unwired-services.ts'
 import { someOf } from '../model/step.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface UndoAdoptionOptions extends EnvironmentOptions, OperationOptions {
   readonly approve: (files: readonly string[], rows: readonly string[]) => Promise<boolean>
@@ -90,7 +91,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       'finish-undo-unknown',
       `${resolve(path)} has no ${HUB_FILE}, so there is no adoption to undo`,
       {
-        hint: 'run this command in the folder where you ran `plenum adopt`',
+        hint: `run this command in the folder where you ran ${plenum('adopt')}`,
       },
     )
   const hub = openHub({ ...options, hub: path }, observer, 'unchecked')
@@ -98,7 +99,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) !== undefined)
     throw usageError(
       `cannot undo while the embedded server is running, because the undo may delete ${HUB_FILE}`,
-      'stop the server first with `plenum down`',
+      `stop the server first with ${plenum('down')}`,
     )
   let restored: Project | undefined
   const undone = await withVault({
@@ -112,7 +113,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       const records = pendingRecords(all.filter(({ source }) => isOwnRecord(source, path, hub)))
       if (records.length === 0)
         throw new FinishError('finish-undo-unknown', `Vault has no record of an adoption in ${resolve(path)}`, {
-          hint: 'run this command in the same folder and with the same environment as `plenum adopt`\nin a clone, save its values with `plenum export dotenv` before you pull the undo',
+          hint: `run this command in the same folder and with the same environment as ${plenum('adopt')}\nin a clone, save its values with ${plenum('export dotenv')} before you pull the undo`,
         })
       const since = Math.min(...records.map(({ createdAt }) => createdAt))
       if (
@@ -123,7 +124,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         warn(
           observer,
           "rows in Airflow's database were cleaned up after the adoption, and this undo does not restore them",
-          'to restore the rows, run `plenum import undo` before plenum.yaml is removed',
+          `to restore the rows, run ${plenum('import undo')} before plenum.yaml is removed`,
         )
       const contents = await Promise.all(
         records.map(async ({ id }) => (await readUndo(plain.store, id, signal)).record),
@@ -169,7 +170,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         warn(
           observer,
           'the undo restores the values from before the adoption, even if you changed them with -e compose',
-          'to keep the current values, run `plenum adopt --vault service` first',
+          `to keep the current values, run ${plenum('adopt --vault service')} first`,
         )
       for (const option of switchedOptions(contents))
         warn(

@@ -4,6 +4,7 @@ import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { someOf } from '../model/step.ts'
 import { fieldTexts, type Versions } from './model/outdated.ts'
 import type { Outcome } from './model/treatment.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** The titles of entries by outcome, and the paths of files under `required` and `emptied`. */
 export type Warnings = Map<Outcome | 'required' | 'emptied', string[]>
@@ -20,21 +21,22 @@ const WARNINGS = {
   removed: (ids: string) => `the undo will restore values that were removed from Vault after the adoption: ${ids}`,
   added: (ids: string) => `after the undo, Airflow will not get entries that were added to Vault: ${ids}`,
 }
-const EXPORT = 'the values remain in Vault; to save them, run `plenum export` before plenum.yaml is removed'
-const HINTS = {
+const exportHint = (): string =>
+  `the values remain in Vault; to save them, run ${plenum('export')} before plenum.yaml is removed`
+const hints = () => ({
   kept: "an AIRFLOW_CONN_ or AIRFLOW_VAR_ variable overrides what you save under the same ID in Airflow's UI",
-  replaced: 'the values remain in Vault; `plenum show ID --reveal FIELD` prints one while plenum.yaml exists',
+  replaced: `the values remain in Vault; ${plenum('show ID --reveal FIELD')} prints one while plenum.yaml exists`,
   required: 'teammates and CI need that variable too, so review the diff before you commit it',
   emptied:
     'fill in the current values if anything reads them there. Other fields that changed, such as a login, have their old values',
-  row: "to keep Vault's values, save them in Airflow's UI; `plenum show ID --reveal FIELD` prints one",
-  unchecked: EXPORT,
+  row: `to keep Vault's values, save them in Airflow's UI; ${plenum('show ID --reveal FIELD')} prints one`,
+  unchecked: exportHint(),
   removed: "each returns only if a restored file or Airflow's database has it",
-  added: EXPORT,
-}
+  added: exportHint(),
+})
 
 export function tellWarnings(warnings: Warnings, observer: Observer): void {
-  for (const [kind, subjects] of warnings) warn(observer, WARNINGS[kind](someOf(subjects)), HINTS[kind])
+  for (const [kind, subjects] of warnings) warn(observer, WARNINGS[kind](someOf(subjects)), hints()[kind])
 }
 
 /** Names a connection's changed fields, because a rotation may change the login along with the password. */

@@ -13,6 +13,7 @@ import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { planComposeService, writeClusterFiles } from '../../cluster/index.ts'
 import { oldKeysFolder } from './old-service.ts'
 import type { Project } from '../project/project.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 const CA_FILE = '.plenum/compose-ca.pem'
 
@@ -61,9 +62,9 @@ export async function findOldEnvironment(
     },
     next: [
       `${compose} up -d --wait openbao`,
-      `plenum login --admin -e ${OLD_ENVIRONMENT} --password-file ${shellQuote(join(dir, 'openbao/admin.password'))}`,
+      commandLine(`login --admin --password-file ${shellQuote(join(dir, 'openbao/admin.password'))}`, OLD_ENVIRONMENT),
       `plenum promote --from ${hub.environment} --to ${OLD_ENVIRONMENT} --yes`,
-      `plenum up -e ${OLD_ENVIRONMENT} --yes`,
+      commandLine('up --yes', OLD_ENVIRONMENT),
     ],
   }
 }

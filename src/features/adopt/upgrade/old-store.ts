@@ -24,6 +24,7 @@ import type { Remark } from '../model/draft.ts'
 import { OLD_KEYS_VARIABLE } from '../model/vault-service.ts'
 import { findOldKeys, findOldService, type OldService, withOldService } from './old-service.ts'
 import { Project, type ProjectOptions } from '../project/project.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export type OldKind = 'embedded' | 'compose'
 
@@ -194,7 +195,7 @@ function describe(hub: OpenHub, content: Content, service: OldService | undefine
       where,
       text: 'this store is kept. Tokens, secret IDs, the audit log, and mounts or policies that you added yourself do not move',
     },
-    ...about(people, 'people do not move; invite them again with `plenum people add`'),
+    ...about(people, `people do not move; invite them again with ${plenum('people add')}`),
     ...about(
       entries.filter((one) => one.values.size < one.versions.length).map((one) => nameAt(hub, one)),
       'deleted versions do not move, and can be restored only in the old store',

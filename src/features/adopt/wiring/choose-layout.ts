@@ -7,6 +7,7 @@ import { OLD_ENVIRONMENT } from '../model/environments.ts'
 import type { Project } from '../project/project.ts'
 import type { VaultRoute } from './reach-vault.ts'
 import { keepsOldStart } from './waiting.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** `isChosen` is true if the user passed `--vault`. */
 export function withChosenLayout(project: Project, route: VaultRoute, isChosen: boolean): VaultRoute {
@@ -39,9 +40,9 @@ export function requireSameEnvironment(project: Project, { hub: open }: VaultRou
     return
   throw new CommandError('folder-environment', `this folder's containers read ${environment}; nothing was changed`, {
     hint: [
-      `run \`plenum adopt -e ${environment}\`, whose compose file serves every environment`,
+      `run ${plenum('adopt', environment)}, whose compose file serves every environment`,
       `to copy the values, run \`plenum promote --from ${environment} --to ${open.environment}\``,
-      `to make the containers read ${open.environment}, then run \`plenum up -e ${open.environment} --switch\``,
+      `to make the containers read ${open.environment}, then run ${plenum('up --switch', open.environment)}`,
     ].join('\n'),
   })
 }

@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs'
 import { posix, relative } from 'node:path'
 import { acceptedServers } from '../model/accepted.ts'
 import { hideFromCompose } from '../model/astro.ts'
-import { IMPORT_BACKEND, otherBackends } from '../../../airflow/other-backend.ts'
+import { importBackend, otherBackends } from '../../../airflow/other-backend.ts'
 import { type ComposeWiring, hasAddress } from '../model/compose.ts'
 import { requireUnmanaged } from '../model/managed.ts'
 import { formatOf } from '../model/settings.ts'
-import { inEnvironment, type Item, NotWirable } from '../model/step.ts'
+import { type Item, NotWirable, rerunAdopt } from '../model/step.ts'
 import { OLD_KEYS_VARIABLE } from '../model/vault-service.ts'
 import { importCommands, importVaultCommands, KWARGS, requireNoOtherStore, type Wiring } from '../model/wiring.ts'
 import { type AirflowSettings, shellQuote } from '../../../airflow/index.ts'
@@ -47,6 +47,7 @@ import { isInside } from '../../../base/system/programs.ts'
 import { requireSameEnvironment, withChosenLayout } from './choose-layout.ts'
 import { wireListedServices } from '../env/wire-containers.ts'
 import { wireWriter } from './wire-writer.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
 
@@ -114,7 +115,7 @@ export async function connect(
     else
       draft.remarks.push({
         where: 'Airflow',
-        text: 'must be started with `plenum run`, or it cannot read the values after they move to Vault',
+        text: `must be started with ${plenum('run')}, or it cannot read the values after they move to Vault`,
       })
     const services = project.airflow()
     if (pythonPath && [...reader.settings.values()].includes(PLENUM_BACKEND) && !services.every(hasModule))
@@ -145,7 +146,7 @@ export async function connect(
   const { kwargs } = airflowCredentialFiles(hub, role)
   // Evaluated lazily, because the env files are not final yet.
   const start = (): string[] => {
-    if (isRun) return startOnHost(project, survey, inEnvironment('plenum run', hub))
+    if (isRun) return startOnHost(project, survey, commandLine('run', hub.environment))
     if (deployment.kind === 'compose') return [`${compose} up -d --build`]
     if (deployment.kind === 'astro') return ['astro dev start  # or restart, if it is already running']
     return startOnHost(project, survey)
@@ -176,15 +177,13 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
   if (hub.teams !== undefined) throw new NotEditable('each team needs its own Airflow settings')
   if (target.agent?.ports[shortRoleName(role)] !== undefined)
     throw new NotEditable(
-      'Airflow is configured to read secrets through `plenum agent`, so you must start the agent alongside Airflow',
+      `Airflow is configured to read secrets through ${plenum('agent')}, so you must start the agent alongside Airflow`,
     )
   const images = project
     .airflow()
     .flatMap(({ image = '', dockerfile }) => [image, dockerfile ? decodeText(dockerfile).text : ''])
   if (images.some((text) => /^[^#]*airflow(?:\[.*\])?(?::|==|_VERSION=)1\.\d/im.test(text)))
-    throw new NotWirable('Airflow 1 cannot read the entries that Plenum stores. Upgrade Airflow first', [
-      'plenum adopt --allow-dirty',
-    ])
+    throw new NotWirable('Airflow 1 cannot read the entries that Plenum stores. Upgrade Airflow first', [rerunAdopt()])
   const started = project.airflow().map(({ command }, index) => command + images[2 * index + 1])
   const scripts = readingCode(survey.code).filter(({ path }) =>
     started.some((text) => text.includes(posix.basename(path))),
@@ -195,13 +194,13 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
   if (exporter !== undefined)
     throw new NotWirable(`${exporter.path} configures a secrets backend. Import its secrets, then remove that line`, [
       ...importCommands(survey.facts, deployment, survey.oldKwargs),
-      'plenum adopt --allow-dirty',
+      rerunAdopt(),
     ])
   const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.facts.airflow) !== undefined
   if (deployment.kind === 'astro' && !isKnown)
     throw new NotWirable(
       'the Dockerfile does not show the Airflow version, which Plenum needs to determine the service names',
-      ['plenum adopt --allow-dirty --airflow-version VERSION'],
+      [rerunAdopt('--airflow-version VERSION')],
     )
 }
 
@@ -215,7 +214,7 @@ function requireNoPassedBackend(project: Project): void {
     if (other !== undefined)
       throw new NotWirable(
         `${other.variable} of service ${name} points to another secret store. Import its secrets, then remove that setting`,
-        [IMPORT_BACKEND, 'plenum adopt --allow-dirty'],
+        [importBackend(), rerunAdopt()],
       )
   }
 }

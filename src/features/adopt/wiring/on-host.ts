@@ -10,10 +10,10 @@ import { isAbsolute, posix, relative } from 'node:path'
 import { isShellSafe } from './model/shell-env.ts'
 import { PROVIDER } from '../model/provider.ts'
 import { formatOf, settingsInText } from '../model/settings.ts'
-import { NotWirable, RERUN_ADOPT } from '../model/step.ts'
+import { NotWirable, rerunAdopt } from '../model/step.ts'
 import { type HubVaultLocation, importVaultCommands, leadsToHub } from '../model/wiring.ts'
 import { jsonObjectOf, shellQuote } from '../../../airflow/index.ts'
-import { IMPORT_BACKEND, otherBackends } from '../../../airflow/other-backend.ts'
+import { importBackend, otherBackends } from '../../../airflow/other-backend.ts'
 import { readingCode } from '../../../sources/clean-up/index.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import type { FoundAirflow } from '../../../core/runtime/find-python.ts'
@@ -24,6 +24,7 @@ import { decodeText } from '../../../sources/read/index.ts'
 import { folderOf } from '../project/container-files.ts'
 import type { Project } from '../project/project.ts'
 import { variableOf, inEnvFiles, ownHome, hostConfig, ownConfig } from '../project/host-airflow.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 /** The subset of `Survey` that this module needs. */
 interface Surveyed {
@@ -45,29 +46,32 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
     )
   if (installed === undefined)
     throw new NotEditable(
-      'no file in the project starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run `plenum adopt` again. If it runs in Docker Compose, name its services with --airflow-service',
+      `no file in the project starts Airflow, and \`airflow\` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run ${plenum('adopt')} again. If it runs in Docker Compose, name its services with --airflow-service`,
     )
   const { python, airflow, provider } = installed
   if (provider === undefined)
     throw new NotWirable(
-      `Airflow ${airflow} does not have the HashiCorp provider, which \`plenum run\` requires. Install the provider`,
-      [[python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '), RERUN_ADOPT],
+      `Airflow ${airflow} does not have the HashiCorp provider, which ${plenum('run')} requires. Install the provider`,
+      [
+        [python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '),
+        rerunAdopt(),
+      ],
     )
   const script = readingCode(code).find(({ path, text }) => !/\.(?:py|txt)$/.test(path) && STARTS_AIRFLOW.test(text))
   if (script !== undefined)
     throw new NotWirable(
-      `${script.path} starts Airflow without Vault. Prefix each airflow command in that file with \`plenum run --\`, then run`,
-      [RERUN_ADOPT],
+      `${script.path} starts Airflow without Vault. Prefix each airflow command in that file with \`${commandLine('run')} --\`, then run`,
+      [rerunAdopt()],
     )
   const { path, options } = hostConfig(project)
   const setting = (name: string): string => variableOf(project, name) ?? options.get(name) ?? ''
   const [other] = otherBackends(setting, (kwargs) => leadsToHub(kwargs, place))
   if (other !== undefined)
     throw new NotWirable(
-      `another secrets backend is configured in Airflow's environment or in ${path}, and \`plenum run\` would replace it. Import that backend's secrets, then remove its setting`,
+      `another secrets backend is configured in Airflow's environment or in ${path}, and ${plenum('run')} would replace it. Import that backend's secrets, then remove its setting`,
       [
-        ...(other.isVault ? importVaultCommands(jsonObjectOf(setting(`${other.variable}_KWARGS`))) : [IMPORT_BACKEND]),
-        RERUN_ADOPT,
+        ...(other.isVault ? importVaultCommands(jsonObjectOf(setting(`${other.variable}_KWARGS`))) : [importBackend()]),
+        rerunAdopt(),
       ],
     )
 }

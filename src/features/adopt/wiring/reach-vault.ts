@@ -1,7 +1,6 @@
 /** Describes how Airflow reaches the chosen Vault, and how the user starts that Vault. */
 import { existsSync } from 'node:fs'
 import { OLD_ENVIRONMENT, withEnvironment } from '../model/environments.ts'
-import { inEnvironment } from '../model/step.ts'
 import type { AirflowEndpoint } from '../../../core/credentials/airflow-files.ts'
 import { locateVault } from '../../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
@@ -10,6 +9,7 @@ import { SERVICE_ADDRESS } from '../../../core/runtime/service/names.ts'
 import type { VaultChoiceOptions } from '../survey/choose-vault.ts'
 import { findOldEnvironment } from '../upgrade/old-environment.ts'
 import type { Project } from '../project/project.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export interface VaultRoute {
   /** The hub, opened in the environment that Airflow uses. */
@@ -38,7 +38,7 @@ export async function routeToVault(
       ? withEnvironment(text, [name, 'containers'], true)
       : text
   const plain = { hub, declare: withContainers, write: () => undefined }
-  const up = inEnvironment('plenum up', hub)
+  const up = commandLine('up', hub.environment)
   if (target.kind === 'remote') return { ...plain, endpoint: await locateVault(hub), next: [up] }
   if (target.kind === 'service') return { ...plain, endpoint: endpointAt(SERVICE_ADDRESS), next: [] }
   const old = vault === undefined ? await findOldEnvironment(project, hub, compose) : undefined

@@ -8,6 +8,7 @@ import { hasOldGate, withGate, withoutGate } from './model/gate.ts'
 import { KWARGS, wire, type Wiring } from '../model/wiring.ts'
 import type { Project } from '../project/project.ts'
 import { composeFolder } from '../../../core/runtime/served.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const SETTING = `${KWARGS}_CMD`
 /** What earlier releases wrote. */
@@ -35,7 +36,7 @@ export function wireWithWaiting(project: Project, hub: OpenHub, wiring: Wiring, 
   const isEmbedded = wiring.host !== undefined
   const isKept = !isChosen && mountsEmbedded(project, hub)
   if (keepsOldStart(project, hub, isChosen)) {
-    const text = 'does not wait for Vault when it starts. To add that, run `plenum adopt --vault embedded`'
+    const text = `does not wait for Vault when it starts. To add that, run ${plenum('adopt --vault embedded')}`
     draft.remarks.push({ where: 'Airflow', text })
     return wire(draft, { ...wiring, settings: new Map(wiring.settings).set(SETTING, WITHOUT_WAITING) })
   }

@@ -19,6 +19,7 @@ import { withEnvironment } from '../model/environments.ts'
 import { SharedYaml } from '../model/shared-yaml.ts'
 import type { Project } from '../project/project.ts'
 import type { Survey } from '../survey/survey.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const extendsOf = (service: string, ...keys: string[]): string[] => ['services', service, 'extends', ...keys]
 
@@ -58,7 +59,7 @@ export function wireWriter(project: Project, survey: Survey, open: OpenHub): (te
   const declaring = (value: 'all' | undefined) => (text: string) =>
     withEnvironment(text, [environment, 'airflow_writes'], value)
   if (refusal !== undefined) {
-    const text = `does not write the connections that you save in its UI to Vault, because ${refusal.message}. \`plenum sync --compose .\` copies them`
+    const text = `does not write the connections that you save in its UI to Vault, because ${refusal.message}. ${plenum('sync --compose .')} copies them`
     draft.remarks.splice(-1, 1, { where: 'Airflow', text })
     removeBase(project)
     return target.airflowWrites === true ? declaring(undefined) : unchanged

@@ -9,7 +9,6 @@ import { AirflowDatabaseError } from '../../../airflow/db/index.ts'
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import { type OperationOptions, withStep } from '../../../core/runtime/observer.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
-import { commandLineFor } from '../../../core/runtime/open-hub.ts'
 import { findRunning } from '../../../core/runtime/embedded/running.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { executeFinish, newUndoId, readAllRows } from '../../../sources/clean-up/index.ts'
@@ -28,14 +27,15 @@ import { wasInVault } from '../plan/leftovers.ts'
 import { type OldRow, oldRows, planDeletion, type RowsOutcome } from '../model/old-rows.ts'
 import type { Planned, PlanOptions } from '../plan/plan.ts'
 import { recordLabel } from '../undo/undo.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 export interface RemoveRowsOptions {
   /** Asks whether to do what `removeRows` does, for the rows with these IDs. Default: the rows stay. */
   readonly approveRows?: ((ids: readonly string[]) => Promise<boolean>) | undefined
 }
 
-const NOT_IN_VAULT =
-  "Vault does not have the row's value; replace Vault's value with `plenum set` if the row is right, and delete the row in Airflow"
+const notInVault = (): string =>
+  `Vault does not have the row's value; replace Vault's value with ${plenum('set')} if the row is right, and delete the row in Airflow`
 
 export function removableRows({ survey, project, hub, after }: Planned, { except }: PlanOptions): OldRow[] {
   const { database, release } = survey
@@ -98,10 +98,13 @@ async function remove(
   const { hub, connection } = place
   const { environment } = connection ?? hub
   if (environment !== hub.environment)
-    throw rowsNeeded(`Airflow reads the environment ${environment}`, 'run `plenum adopt --vault service` first')
+    throw rowsNeeded(`Airflow reads the environment ${environment}`, `run ${plenum('adopt --vault service')} first`)
   // A server that ends with this command would leave Airflow with neither Vault nor the rows.
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) === undefined)
-    throw rowsNeeded('the embedded server is not running', `run \`${commandLineFor('up', hub)} --detach\` first`)
+    throw rowsNeeded(
+      'the embedded server is not running',
+      `run \`${commandLine('up', hub.environment)} --detach\` first`,
+    )
   return withVault({
     hub,
     observer,
@@ -111,7 +114,7 @@ async function remove(
       const entries = rows.filter((_, index) => isSaved[index])
       const unsaved = rows
         .filter((_, index) => !isSaved[index])
-        .map(({ kind, id }) => ({ kind, id, code: 'finish-row-changed', reason: NOT_IN_VAULT }))
+        .map(({ kind, id }) => ({ kind, id, code: 'finish-row-changed', reason: notInVault() }))
       if (entries.length === 0) return { removed: [], kept: unsaved }
       await check?.({ endpoint, user: client }, entries)
       const { removed, kept } = await deleteRows(place, source, entries, client, signal)

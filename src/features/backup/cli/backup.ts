@@ -28,6 +28,7 @@ import { approving } from '../../../terminal/approving.ts'
 import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags, SetupFlags } from './options.ts'
 import { isoMinute } from '../../../base/text/time.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 type Backup = BackupTaken['backup']
 type Operation<T> = (hub: OpenHub, options: BackupOptions) => Promise<T>
@@ -53,7 +54,7 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
       {
         name: 'backup',
         summary: "Back up the hub's Vault",
-        login: { role: 'backup', fix: 'run `plenum backup setup`', setUp },
+        login: { role: 'backup', fix: `run ${plenum('backup setup')}`, setUp },
         variables: isBucket ? ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] : [],
         pod: {
           folder: needsKeys ? 'a restore test needs the keys in that folder' : undefined,
@@ -94,7 +95,7 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
       '  a restore needs the unseal key and your private key: keep copies of both off this machine, separate from the backups',
     )
     screen.say(
-      '  to restore on a new machine: `plenum backup restore --from LOCATION --identity PRIVATE_KEY --seal UNSEAL_KEY`',
+      `  to restore on a new machine: ${plenum('backup restore --from LOCATION --identity PRIVATE_KEY --seal UNSEAL_KEY')}`,
     )
     if (environments.length > 0)
       screen.say(
@@ -175,7 +176,7 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
   if (damaged === 0) return unchecked === 0 ? 0 : 1
   screen.fail(
     `${damaged} of ${total} backups cannot be restored`,
-    'replace the damaged files with a copy, or delete NAME.json for each damaged backup; then run `plenum backup --prove`',
+    `replace the damaged files with a copy, or delete NAME.json for each damaged backup; then run ${plenum('backup --prove')}`,
     'backup-damaged',
   )
   return 1
@@ -228,7 +229,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   if (done.unfinished === null || done.unfinished === undefined) return 0
   screen.fail(
     `the restore is not finished: ${done.unfinished}`,
-    'run `plenum login --admin` if needed, then repeat the restore command; `plenum verify` fails until the restore is finished',
+    `run ${plenum('login --admin')} if needed, then repeat the restore command; ${plenum('verify')} fails until the restore is finished`,
     'restore-unfinished',
   )
   return 1
@@ -271,8 +272,8 @@ async function run<T>(
   // Commander passes the parent command's options on to its subcommands.
   if (flags.schedule !== undefined)
     throw usageError(
-      '--schedule applies only to `plenum backup`, not to its subcommands',
-      'run `plenum backup --schedule`: scheduled backups include restore tests',
+      `--schedule applies only to ${plenum('backup')}, not to its subcommands`,
+      `run ${plenum('backup --schedule')}: scheduled backups include restore tests`,
     )
   const hub = openHub(flags, screen, 'unchecked')
   const identities = identitiesOf(flags, screen)

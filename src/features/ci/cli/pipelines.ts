@@ -15,6 +15,7 @@ import { reportApplied } from '../../../terminal/apply-report.ts'
 import type { ApplyFlags, PlanFlags, WriteFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 type System = WritePipelineOptions['system']
 
@@ -56,7 +57,7 @@ function stepsOf(
     mount !== null &&
       `configure Vault to trust the jobs' tokens:\n       vault auth enable -path=${mount} jwt\n       vault write auth/${mount}/config oidc_discovery_url=${issuer} bound_issuer=${issuer}`,
     mount !== null &&
-      "create the pipeline's roles: run `plenum apply` twice as the `operator` role (the first run grants the permission to create them);\n     if the environment sets `confined: true`, run `plenum admin` instead and give its output to Vault's administrator",
+      `create the pipeline's roles: run ${plenum('apply')} twice as the \`operator\` role (the first run grants the permission to create them);\n     if the environment sets \`confined: true\`, run ${plenum('admin')} instead and give its output to Vault's administrator`,
     mount === null &&
       runner === undefined &&
       'a copied secret ID expires after 90 days: if you have a runner of your own, use --runner instead, which renews it',
@@ -80,7 +81,7 @@ export async function planCommand(options: PlanFlags, screen: Screen): Promise<n
   return interruptible(async (signal) => {
     const how = { base, project, offline, observer: screen, signal }
     const plan = await planBranch(hub, how)
-    screen.print(screen.calls(previewText(plan, { all: true, offline, now: Date.now() })))
+    screen.print(previewText(plan, { all: true, offline, now: Date.now() }))
     if (comment) await commentOnRequest(hub, plan, how)
     screen.document({ ...planDocument(plan), ...plan.review, pinned: plan.pinned, refused: plan.refused })
     if (plan.refused.length === 0) return 0

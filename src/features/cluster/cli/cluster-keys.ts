@@ -17,6 +17,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { HardenFlags, InitFlags, NodesFlags, RekeyFlags, RootTokenFlags, UnsealFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function atNodes<T>(
   flags: NodesFlags,
@@ -44,7 +45,7 @@ export async function init(flags: InitFlags, screen: Screen): Promise<number> {
     `Vault is serving; ${done.threshold} of ${done.shares} key shares are needed to ${done.kind === 'unseal' ? 'unseal a node or ' : ''}generate a root token`,
   )
   screen.say(
-    `${done.shares > 1 ? 'give each key holder their file, then' : 'now'} run \`plenum cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}\``,
+    `${done.shares > 1 ? 'give each key holder their file, then' : 'now'} run ${plenum(`cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}`)}`,
   )
   return done.files.some(({ unwritten }) => unwritten !== undefined) ? 1 : 0
 }
@@ -103,9 +104,9 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
   )
   if (done.rootEnded) {
     screen.say(
-      `the root token was revoked. You are logged in as ${admin}; to log in again later, run \`plenum login --admin ${admin}\``,
+      `the root token was revoked. You are logged in as ${admin}; to log in again later, run ${plenum(`login --admin ${admin}`)}`,
     )
-    screen.say("to get a new root token, run `plenum cluster root-token --generate` with the holders' keys")
+    screen.say(`to get a new root token, run ${plenum('cluster root-token --generate')} with the holders' keys`)
     warnOfToken(screen)
   }
   return done.outcome === 'declined' ? 1 : 0
@@ -143,7 +144,7 @@ export async function rekey(flags: RekeyFlags, screen: Screen): Promise<number> 
     return 1
   }
   screen.document(done)
-  screen.say('the shares are replaced: replace every copy of the key folder, then run `plenum status`')
+  screen.say(`the shares are replaced: replace every copy of the key folder, then run ${plenum('status')}`)
   if (flags.identity === undefined) screen.say('keep the shares that you entered: backups from their time need them')
   return 0
 }
@@ -163,7 +164,7 @@ export async function rootToken(flags: RootTokenFlags, screen: Screen): Promise<
   screen.document({ token: token.reveal() })
   screen.print(token.reveal())
   screen.say(
-    'this token has unlimited access and never expires; to revoke it, set VAULT_TOKEN to the token and run `plenum cluster harden`',
+    `this token has unlimited access and never expires; to revoke it, set VAULT_TOKEN to the token and run ${plenum('cluster harden')}`,
   )
   return 0
 }

@@ -12,6 +12,7 @@ import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { CheckFlags, ConfigFlags, ExportFlags, LocalFlags } from './options.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 export async function config(options: ConfigFlags, screen: Screen): Promise<number> {
   const planned = await planClusterFiles(options)
@@ -45,18 +46,18 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   if (updated.length > 0)
     screen.warn(
       `both the old and the new CA are now in the credential folders of these roles: ${updated.join(', ')}. Before you restart a node, copy each folder to the machines that use it`,
-      `after all nodes have restarted, run \`plenum up -e ${options.environment}\` to remove the old CA from the credential folders`,
+      `after all nodes have restarted, run ${plenum('up', options.environment)} to remove the old CA from the credential folders`,
     )
   screen.say(
     cluster.platform === 'compose'
       ? `to start the cluster, run \`docker compose up -d --wait\` in ${where}; the admin password is in openbao/admin.password`
       : cluster.nodes.every(isOnLoopback)
-        ? 'to start the nodes on this machine, run `plenum cluster up`'
+        ? `to start the nodes on this machine, run ${plenum('cluster up')}`
         : [
             'to install or update the nodes, run:',
             ...cluster.nodes.map(
               ({ name, address }) =>
-                `plenum cluster export ${name} -e ${options.environment} | ssh root@${hostOf(address)} plenum server install --from - --yes`,
+                `${commandLine(`cluster export ${name}`, options.environment)} | ssh root@${hostOf(address)} plenum server install --from - --yes`,
             ),
           ].join('\n  '),
   )
@@ -93,7 +94,7 @@ export async function up(options: LocalFlags, screen: Screen): Promise<number> {
   for (const { name, address, changed } of nodes)
     screen.say(`${name} ${changed ? 'started' : 'is already running'} at ${address}`)
   if (isNew) {
-    screen.say('add this to plenum.yaml, then run `plenum cluster init`:')
+    screen.say(`add this to plenum.yaml, then run ${plenum('cluster init')}:`)
     screen.print(environmentText(folder, options))
   }
   screen.document({ folder: folder.path, caFile: folder.caFile, nodes })

@@ -11,6 +11,7 @@ import { type Sensitive, sensitive, visible } from '../../../base/sensitive/inde
 import { type ClusterDescription, type ClusterNode, sealKeyFile } from '../../../core/cluster/description.ts'
 import { type ClusterFolder, validateDescription } from '../../../core/cluster/folder.ts'
 import { readExistingKeyFile } from '../key-files.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export type BundleFile =
   | 'server.hcl'
@@ -107,7 +108,7 @@ export function bundleDocument({ cluster, node, file }: Bundle): Sensitive<Bundl
 export function parseBundle(text: Sensitive<string>): Bundle {
   const refuse = (why: string): CommandError =>
     new CommandError('bundle-invalid', `invalid bundle: ${visible(why)}; nothing was changed`, {
-      hint: 'pass the unchanged output of `plenum cluster export NODE`, from the same version of Plenum',
+      hint: `pass the unchanged output of ${plenum('cluster export NODE')}, from the same version of Plenum`,
     })
   if (text.reveal().trim() === '') throw refuse('the input is empty')
   const { data } = SCHEMA.safeParse(parseRecord(text.reveal()))

@@ -6,6 +6,7 @@ import { unfit } from '../../../core/systemd/host.ts'
 import { requireUsable } from '../key-files.ts'
 import { certificateFault, isNewer, issueForNode, type NodeTls } from '../node-certificates.ts'
 import { type Bundle, sealFileNamesOf } from './bundle.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** The files that the server uses now. */
 export interface PresentFiles {
@@ -75,7 +76,7 @@ function isCurrent({ cluster, file }: Bundle, certificate: string): boolean {
 async function issue({ cluster, node, file }: Bundle): Promise<string> {
   const authority = { certificate: file('ca.pem'), key: file('ca.key') }
   const fault = certificateFault({ ...authority, ca: authority.certificate }, [])
-  const fix = "export the node again; if the CA's key is lost, run `plenum cluster config --new-ca`"
+  const fix = `export the node again; if the CA's key is lost, run ${plenum('cluster config --new-ca')}`
   if (fault !== undefined) throw unfit(`the CA's certificate ${fault}`, fix)
   try {
     return await issueForNode(cluster, node, authority, file('node.key'), true)

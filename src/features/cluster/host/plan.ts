@@ -27,6 +27,7 @@ import { type InstalledNode, installedNodeOf } from './local-node.ts'
 import { type HostSettings, settingsOf, withoutSecrets } from './settings.ts'
 import { manualBundle, singleServerBundle, type SingleServerOptions } from './single-server.ts'
 import { requireRunnerApart } from '../../../core/hosts/runner.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface InstallOptions extends SingleServerOptions {
   /** The output of `plenum cluster export`. */
@@ -49,7 +50,7 @@ export async function planServer(options: InstallOptions): Promise<ServerPlan> {
   const settingsError = () =>
     usageError(
       '--host, --port, --tls-from and --certificate-lifetime do not apply to a cluster node',
-      'pass the settings to `plenum cluster config`, and export the node again',
+      `pass the settings to ${plenum('cluster config')}, and export the node again`,
     )
   if (options.bundle !== undefined && hasSettings) throw settingsError()
   const given = options.bundle && parseBundle(options.bundle)
@@ -204,7 +205,7 @@ async function complete(
       ...warningIf(
         isRunning && !unsealsItself,
         'the restart seals the server',
-        'it serves no secrets until the key holders run `plenum cluster unseal`',
+        `it serves no secrets until the key holders run ${plenum('cluster unseal')}`,
       ),
       ...warningIf(
         members.length > 0,

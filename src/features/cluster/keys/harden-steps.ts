@@ -34,6 +34,7 @@ import { isPlenumServer } from './single-server.ts'
 import { auditProblems } from './health.ts'
 import { type FoundCluster, throwIfProblems } from '../../../core/cluster/nodes.ts'
 import { writeUnlessRevoked } from '../../../core/apply/write-policy.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface Hardening extends FoundCluster {
   readonly client: VaultClient
@@ -95,7 +96,7 @@ export async function accessStep({ hub, endpoint, client, observer, signal }: Ha
       'cluster-not-hardened',
       `Plenum cannot set up ${obstacles.join(', ')}; nothing was changed`,
       {
-        hint: 'run `plenum plan` to see why; if you have no token, get one with `plenum cluster root-token`',
+        hint: `run ${plenum('plan')} to see why; if you have no token, get one with ${plenum('cluster root-token')}`,
       },
     )
   return {

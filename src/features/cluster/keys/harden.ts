@@ -48,6 +48,7 @@ import { lookupClusterToken, currentTokens } from './root-token.ts'
 import { passwordSession, startPasswordSession } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
 import { checkVault } from '../../../core/runtime/with-vault.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface HardenOptions
   extends NodesOptions,
@@ -129,7 +130,7 @@ async function requireReady(cluster: FoundCluster): Promise<void> {
   if (cluster.endpoint.namespace !== undefined)
     throw usageError(
       '`cluster harden` applies to a whole cluster and cannot be used in a namespace',
-      'in a namespace, run `plenum up` to create what the hub needs',
+      `in a namespace, run ${plenum('up')} to create what the hub needs`,
     )
   const nodes = await readNodeStates(cluster)
   if (nodes.every(({ seal }) => seal?.sealed !== false)) throwIfProblems(problemsOfNodes(nodes))

@@ -3,15 +3,16 @@
  * trouble later. Pure.
  */
 import { plural } from '../../../base/text/plural.ts'
-import { isExpiring, RENEWAL_HINT } from '../../../core/cluster/certificate-lifetime.ts'
+import { isExpiring, renewalHint } from '../../../core/cluster/certificate-lifetime.ts'
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { BackupStatus } from '../../../core/backups/status.ts'
-import { UNFINISHED_RESTORE } from '../../../core/backups/unfinished-restore.ts'
+import { unfinishedRestore } from '../../../core/backups/unfinished-restore.ts'
 import type { RaftMember } from '../../../vault/index.ts'
 import type { Problem } from '../../../base/findings/failure.ts'
 import type { HeldCredential } from '../../../core/credentials/holdings.ts'
 import { type NodeState, problemsOfNodes } from '../../../core/cluster/nodes.ts'
 import { memberProblems, when } from '../../../core/cluster/members.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** The cluster details that require a token. A field is undefined if it could not be read. */
 export interface ClusterDetails {
@@ -51,21 +52,21 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
       ...ofCredentials(
         'ended',
         'no longer work',
-        'run `plenum login --admin`, then `plenum cluster renew`. If the role is revoked, first run `plenum revoke NAME --lift`',
+        `run ${plenum('login --admin')}, then ${plenum('cluster renew')}. If the role is revoked, first run ${plenum('revoke NAME --lift')}`,
       ),
       ...(audit?.length === 0 ? auditProblems(0, isSingleServer) : []),
-      ...(backup?.restoreUnfinished === true ? [UNFINISHED_RESTORE] : []),
+      ...(backup?.restoreUnfinished === true ? [unfinishedRestore()] : []),
       ...when(
         backup?.failed !== undefined,
         'cluster-backup',
         `the restore test of backup ${backup?.failed?.name} failed with ${backup?.failed?.code}`,
-        'run `plenum backup --prove`, and fix what it reports',
+        `run ${plenum('backup --prove')}, and fix what it reports`,
       ),
     ],
     warnings: [
       ...nodes.flatMap((node) => certificateProblems(node, now)),
       ...recoveryProblems(nodes),
-      ...ofCredentials('ending', 'expire soon', 'run `plenum cluster renew`'),
+      ...ofCredentials('ending', 'expire soon', `run ${plenum('cluster renew')}`),
       ...(audit?.length === 1 ? auditProblems(1, isSingleServer) : []),
       ...rootProblems(rootTokens),
       ...(backup === undefined ? [] : backupProblems(backup, now)),
@@ -75,7 +76,12 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
 
 export function auditProblems(devices: number, isSingleServer: boolean): Problem[] {
   if (isSingleServer)
-    return when(devices === 0, 'cluster-audit-devices', 'the server has no audit device', 'run `plenum cluster harden`')
+    return when(
+      devices === 0,
+      'cluster-audit-devices',
+      'the server has no audit device',
+      `run ${plenum('cluster harden')}`,
+    )
   return when(
     devices < 2,
     'cluster-audit-devices',
@@ -91,7 +97,7 @@ export function rootProblems(count: number): Problem[] {
     count > 0,
     'cluster-root-alive',
     `${count === 1 ? 'a root token is' : `${count} root tokens are`} still valid`,
-    'to revoke a root token, run `plenum cluster harden` with that token in VAULT_TOKEN. For the token that `cluster init` saved, pass --identity instead',
+    `to revoke a root token, run ${plenum('cluster harden')} with that token in VAULT_TOKEN. For the token that \`cluster init\` saved, pass --identity instead`,
   )
 }
 
@@ -101,7 +107,7 @@ export function recoveryProblems(nodes: readonly NodeState[]): Problem[] {
     open.length > 0 && open.every(({ seal }) => seal?.shares === 0),
     'cluster-no-recovery-keys',
     "the cluster has no recovery keys, so losing the administrator's password would lock everyone out",
-    'run `plenum login --admin`, then `plenum cluster init --holder KEY`',
+    `run ${plenum('login --admin')}, then ${plenum('cluster init --holder KEY')}`,
   )
 }
 
@@ -137,7 +143,7 @@ function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
       `${address} still has a certificate signed by the old CA`,
       state === 'active'
         ? "install this node's new files last, because it is the leader. While any node uses the old CA, `cluster status` does not authenticate and shows only the state of each node"
-        : 'install the new files with `plenum cluster export` and `plenum server install`, one node at a time',
+        : `install the new files with ${plenum('cluster export')} and \`plenum server install\`, one node at a time`,
     ),
     ...when(
       state === 'standby' && leader === undefined,
@@ -162,13 +168,13 @@ function certificateProblems(node: SeenNode, now: number): Problem[] {
       days >= 0 && isExpiring({ createdAt, expiresAt }, now, 30 * DAY),
       'cluster-node-certificate',
       `the certificate of ${address} expires in ${days > 0 ? plural(days, 'day') : 'less than a day'}`,
-      RENEWAL_HINT,
+      renewalHint(),
     ),
   ]
 }
 
 function backupProblems({ last, lastLost, proven, provenLost }: BackupStatus, now: number): Problem[] {
-  const prove = 'run `plenum backup --prove`'
+  const prove = `run ${plenum('backup --prove')}`
   if (last === undefined) return when(true, 'cluster-backup', 'no backup has been recorded', prove)
   const age = ({ takenAt }: typeof last): number => Math.floor((now - takenAt) / DAY)
   const misdated = [last, proven].flatMap((one) => (one !== undefined && isInFuture(one, now) ? one.name : []))

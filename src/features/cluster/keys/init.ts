@@ -41,6 +41,7 @@ import { waitUntil } from '../../../base/system/wait-until.ts'
 import { tokensFor } from '../../../core/runtime/connect.ts'
 import { withClient } from '../../../vault/with-client.ts'
 import { readFingerprint } from '../../../core/backups/snapshot-seal.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface InitOptions extends NodesOptions {
   /**
@@ -182,7 +183,7 @@ async function findFirst(cluster: FoundCluster): Promise<NodeState> {
   const done = nodes.find(hasShares)
   if (done !== undefined)
     throw new CommandError('cluster-initialised', `${done.address} is already initialised; nothing was changed`, {
-      hint: 'run `plenum cluster unseal` to finish an interrupted init, or `plenum cluster status` to see what remains to be done',
+      hint: `run ${plenum('cluster unseal')} to finish an interrupted init, or ${plenum('cluster status')} to see what remains to be done`,
     })
   throwIfProblems(problemsOfNodes(nodes.filter(({ state }) => state === 'unreachable')))
   return nodes.reduce((first, node) => (node.seal?.initialized === true ? node : first))
@@ -231,7 +232,7 @@ export async function awaitVoters(cluster: FoundCluster, tokens: TokenProvider):
     'cluster-member',
     `the cluster is initialised, but only ${voters} of ${wanted} nodes are voters`,
     {
-      hint: 'check that the nodes can reach each other at their cluster_addr; `plenum cluster status` shows which node is not a voter',
+      hint: `check that the nodes can reach each other at their cluster_addr; ${plenum('cluster status')} shows which node is not a voter`,
     },
   )
 }

@@ -19,6 +19,7 @@ import { writeDurably } from '../../../base/system/private-files.ts'
 import { readText } from '../../../core/cluster/folder.ts'
 import { KEY_SET_FILE, keyDigest, keyFilesIn, type KeyKind, shareFolders } from '../../../core/cluster/key-folder.ts'
 import type { KeySet } from '../../../core/records/key-set.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface KeyFile {
   readonly file: string
@@ -57,7 +58,7 @@ export function checkKeyFolder(folder: string): void {
 function requireNoKeys(folder: string): void {
   if (keyFilesIn(folder, 'share').length + keyFilesIn(folder, 'root-token').length > 0)
     throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
-      hint: "to replace a lost server, run `plenum backup restore` instead. For a new, empty one, choose another folder with --keys: the earlier cluster's backups need these keys",
+      hint: `to replace a lost server, run ${plenum('backup restore')} instead. For a new, empty one, choose another folder with --keys: the earlier cluster's backups need these keys`,
     })
 }
 
@@ -100,7 +101,7 @@ export async function openKeyFiles(
     'cluster-keys-closed',
     `no ${kind} file in ${shown(folder)} can be decrypted with the specified keys`,
     {
-      hint: "set --identity to the key holder's private key, and --keys to the folder that `plenum cluster init` wrote",
+      hint: `set --identity to the key holder's private key, and --keys to the folder that ${plenum('cluster init')} wrote`,
     },
   )
 }

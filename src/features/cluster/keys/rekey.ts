@@ -47,6 +47,7 @@ import {
   writeKeySet,
 } from './key-files.ts'
 import { isRejectedShare, type ShareOptions } from './unseal.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface RekeyOptions extends ShareOptions, PreviewOptions, Pick<AccessOptions, 'approve'> {
   /** As for `initCluster`. Default: the current holders and threshold. */
@@ -115,7 +116,7 @@ export async function rekeyCluster(hub: OpenHub, options: RekeyOptions): Promise
 function explainDenial(cause: unknown): never {
   if (!(cause instanceof VaultError && cause.code === 'vault-denied')) throw cause
   throw new CommandError('cluster-sign-in', 'only an administrator can replace the key shares', {
-    hint: 'run `plenum login --admin`',
+    hint: `run ${plenum('login --admin')}`,
     cause,
   })
 }

@@ -33,6 +33,7 @@ import { explainWrongShares, type ShareOptions, sharesFrom } from './unseal.ts'
 import { loginSource, tokensFor } from '../../../core/runtime/connect.ts'
 import { isLoginExpired } from '../../../core/runtime/session-tokens.ts'
 import { withClient } from '../../../vault/with-client.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** @throws {CommandError | VaultError} */
 export async function firstRootToken(
@@ -43,7 +44,7 @@ export async function firstRootToken(
   const [token] = await openKeyFiles(cluster.keys, 'root-token', options.identities)
   if ((await lookupClusterToken(cluster, staticToken(token))) !== undefined) return token
   throw new CommandError('cluster-root-refused', 'the initial root token is no longer valid', {
-    hint: 'run `plenum login --admin` to log in as the administrator, or pass --generate to create a new root token from key shares',
+    hint: `run ${plenum('login --admin')} to log in as the administrator, or pass --generate to create a new root token from key shares`,
   })
 }
 
@@ -122,7 +123,7 @@ async function withRootGeneration<T>(
     'cluster-root-refused',
     'this cluster allows only a logged-in administrator to generate a root token',
     {
-      hint: `run \`plenum login --admin\`. If no one can log in, ${wayBack} (docs/reference/servers.md#cluster-keys-and-administrators)`,
+      hint: `run ${plenum('login --admin')}. If no one can log in, ${wayBack} (docs/reference/servers.md#cluster-keys-and-administrators)`,
     },
   )
 }

@@ -4,7 +4,7 @@
  */
 import { unlessDenied } from '../../../core/apply/index.ts'
 import { readBackupStatus } from '../../../core/backups/status.ts'
-import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../../core/backups/unfinished-restore.ts'
+import { hasUnfinishedRestore, unfinishedRestore } from '../../../core/backups/unfinished-restore.ts'
 import { jobRoleTokens, loginSource } from '../../../core/runtime/connect.ts'
 import { isLoginExpired } from '../../../core/runtime/session-tokens.ts'
 import {
@@ -38,6 +38,7 @@ import { currentTokens } from './root-token.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { withClient } from '../../../vault/with-client.ts'
 import { checkKeyShares } from '../../../core/health/key-shares.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface ClusterStatus extends ClusterDetails, Verdict {
   readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex' | 'certificateStarts'>[]
@@ -46,12 +47,12 @@ export interface ClusterStatus extends ClusterDetails, Verdict {
 /** How long to wait for a lagging standby. A healthy standby stores a new raft log entry within half a second. */
 const CATCH_UP_MS = 3000
 
-const UNSEEN: Problem = {
+const unseen = (): Problem => ({
   code: 'cluster-sign-in',
   message:
     'some details (members, credentials or backups) are not shown, because Plenum has no token that can read them',
-  hint: 'run `plenum login --admin`; on a new cluster, run `plenum cluster harden` first',
-}
+  hint: `run ${plenum('login --admin')}; on a new cluster, run ${plenum('cluster harden')} first`,
+})
 
 /** Returns the cluster's status. If `waitMs` is set, polls until there are no errors or the time is up. */
 export async function clusterStatus(hub: OpenHub, options: NodesOptions): Promise<ClusterStatus> {
@@ -94,7 +95,7 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
     ...inside,
     errors: [
       ...verdict.errors,
-      ...(isRestoreUnseen ? [UNFINISHED_RESTORE] : []),
+      ...(isRestoreUnseen ? [unfinishedRestore()] : []),
       ...(await stalled(cluster, states)),
       ...errors,
     ],
@@ -123,7 +124,7 @@ async function readDetailsWithAnyLogin(
   const readWith = (tokens: TokenProvider) =>
     withClient(openClient(endpoint, tokens), (client) => readClusterDetails(cluster, client, nodes))
   const seen = await readWith(currentTokens(cluster, 'renew'))
-  const isRefused = seen.backup === undefined && seen.warnings.includes(UNSEEN)
+  const isRefused = seen.backup === undefined && seen.warnings.some(({ message }) => message === unseen().message)
   const role = isRefused && loginSource(hub, endpoint) === 'session' ? jobRoleTokens(hub, 'renew', endpoint) : undefined
   return role === undefined ? seen : readWith(role)
 }
@@ -153,7 +154,7 @@ async function readClusterDetails(
     }
   }
   if ((await part(() => lookupSelf(client, signal))) === undefined)
-    return { errors, warnings: errors.some(({ code }) => code === 'vault-server') ? [] : [UNSEEN] }
+    return { errors, warnings: errors.some(({ code }) => code === 'vault-server') ? [] : [unseen()] }
   const isWhole = endpoint.namespace === undefined
   const hasMembers = isWhole && nodes.some(({ seal }) => seal?.storageType === 'raft')
   const [members, holdings, backup, audit, roots, locked = []] = await Promise.all([
@@ -188,7 +189,7 @@ async function readClusterDetails(
     rootTokens: roots?.length,
     isSingleServer: audit && (await part(() => isPlenumServer(client, signal))),
     errors: [...errors, ...locked.map(lockedProblem)],
-    warnings: [...(isPartial && errors.length === 0 ? [UNSEEN] : []), ...skipped],
+    warnings: [...(isPartial && errors.length === 0 ? [unseen()] : []), ...skipped],
   }
 }
 

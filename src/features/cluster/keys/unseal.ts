@@ -23,6 +23,7 @@ import {
   watchNodes,
 } from '../../../core/cluster/nodes.ts'
 import { withClient } from '../../../vault/with-client.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Supplies key shares. Called at most once, with the number of shares that are still needed. */
 type ShareProvider = (needed: number) => Promise<readonly Sensitive<string>[]>
@@ -179,7 +180,7 @@ export function explainWrongShares(cause: unknown): never {
     'unseal-shares',
     `${cause.address} rejected the key shares: at least one does not belong to this cluster`,
     {
-      hint: 'all holders must submit their shares again. After restoring a backup from before a rekey, unseal with the shares of that time (--keys), then run `plenum cluster rekey`',
+      hint: `all holders must submit their shares again. After restoring a backup from before a rekey, unseal with the shares of that time (--keys), then run ${plenum('cluster rekey')}`,
       cause,
     },
   )

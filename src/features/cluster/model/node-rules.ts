@@ -10,6 +10,7 @@ import { type Block, blocks, flagOf, positionOfKey, textOf } from '../../../core
 import type { RaftServer } from '../../../core/cluster/description.ts'
 import { MAX_HOURS } from '../../../core/cluster/server-config.ts'
 import { parseDurationSeconds } from '../../../base/text/duration.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface Fault {
   readonly code: FindingCode
@@ -187,7 +188,7 @@ function* ofOpenBao(root: Block): Generator<Fault> {
       root,
       'initialize',
       'requires a seal that supports auto-unseal',
-      'remove this block, and run `plenum cluster init`',
+      `remove this block, and run ${plenum('cluster init')}`,
     )
 }
 

@@ -15,6 +15,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { ListFlags, RenewFlags, RetireFlags } from './options.ts'
 import { isoOrNull } from '../../../base/text/time.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function list(options: ListFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -34,15 +35,15 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
   if (isLockoutHidden)
     screen.warn(
       'your token is not allowed to list lockouts, so a role shown as valid may be locked out',
-      'run `plenum verify`, which logs in as each client and reports any that are locked out',
+      `run ${plenum('verify')}, which logs in as each client and reports any that are locked out`,
     )
   const has = (wanted: string): boolean => credentials.some(({ state }) => state === wanted)
   if (has('missing'))
-    screen.fail('a declared role is missing from Vault', 'run `plenum up` to create it', 'role-missing')
+    screen.fail('a declared role is missing from Vault', `run ${plenum('up')} to create it`, 'role-missing')
   else if (has('ended'))
     screen.fail(
       'a credential has expired or is no longer valid',
-      "to replace a secret ID, run `plenum credentials renew`; to replace a host's login, invite the host again",
+      `to replace a secret ID, run ${plenum('credentials renew')}; to replace a host's login, invite the host again`,
       'credentials-ending',
     )
   for (const { message, hint, code } of locked.map(lockedProblem)) screen.fail(message, hint, code)
@@ -86,7 +87,7 @@ export async function renew(options: RenewFlags, screen: Screen, roles: readonly
   }
   printRenewal(renewed, screen)
   if (Object.values(renewed).flat().length === 0)
-    screen.say('nothing was renewed: run `plenum up` to issue the first credentials')
+    screen.say(`nothing was renewed: run ${plenum('up')} to issue the first credentials`)
   screen.document(renewed)
   return renewed.denied.length === 0 ? 0 : 1
 }

@@ -16,6 +16,7 @@ import type { InviteFlags, JoinFlags } from './options.ts'
 import { type ComposePlan, joinCompose, planComposeJoin } from '../host/join-compose.ts'
 import { joinRunner, planRunnerJoin } from '../host/join-runner.ts'
 import { purposeOfRole } from '../../../hub/access/host-roles.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
   const { host, lifetime: lifetimeMs } = options
@@ -66,7 +67,7 @@ export async function join(given: JoinFlags, screen: Screen): Promise<number> {
   const joined = await interruptible((signal) => joinRunner(plan, { ...how, signal }))
   printChecks(joined.checks, screen)
   screen.print(
-    `user ${plan.account.name} can now run \`plenum ci apply --approle\` without PLENUM_ROLE_ID and PLENUM_SECRET_ID`,
+    `user ${plan.account.name} can now run ${plenum('ci apply --approle')} without PLENUM_ROLE_ID and PLENUM_SECRET_ID`,
   )
   screen.document(joined)
   return joined.checks.length === 0 ? 0 : 1
@@ -81,7 +82,7 @@ async function joinClone(plan: ComposePlan, how: Omit<JoinOptions, 'signal'>, sc
   const command = `docker compose up -d${plan.wasInUse ? ' --force-recreate' : ''}`
   screen.print(`the compose file now reads ${environment}: as ${plan.account.name}, run \`${command}\``)
   screen.say('a running Airflow needs a restart for new env_vars')
-  screen.say(`no container was checked: \`plenum verify -e ${environment}\` does that`)
+  screen.say(`no container was checked: ${plenum('verify', environment)} does that`)
   screen.document({ folder, environment, timer, checks })
   return checks.some(({ state }) => state === 'problem') ? 1 : 0
 }
@@ -98,7 +99,7 @@ function printJoined(joined: Joined, screen: Screen): number {
   if (compared !== undefined) screen.say(compared)
   printChecks(checks, screen)
   if (compared === undefined && checks.some(({ state }) => state === 'ok'))
-    screen.say('the check used a new process, and did not compare values: `plenum verify` does')
+    screen.say(`the check used a new process, and did not compare values: ${plenum('verify')} does`)
   if (checks.every(({ name }) => name !== timer)) screen.say(`${timer} keeps the credentials fresh`)
   screen.print(
     services.length > 0

@@ -8,6 +8,7 @@ import { ageOf } from '../../../terminal/age.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import { isoOrNull } from '../../../base/text/time.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function credentialsText(credentials: readonly ListedCredential[], now: number): string {
   return table([
@@ -41,7 +42,7 @@ export function printRenewal({ issued, kept, retired, waiting }: RenewedCredenti
   for (const { role, why } of waiting)
     screen.warn(
       `the old secret ID of role ${role} has not been revoked: ${visible(why)}`,
-      `once every client has the new secret ID (most need a restart; Plenum's backend and agent do not), run \`plenum credentials retire ${role}\``,
+      `once every client has the new secret ID (most need a restart; Plenum's backend and agent do not), run ${plenum(`credentials retire ${role}`)}`,
       'credentials-replaced',
     )
 }

@@ -14,6 +14,7 @@ import type { Workload } from '../../../core/workloads/workload.ts'
 import type { Account } from './account.ts'
 import type { AirflowDetails } from './delivery.ts'
 import { type Launch, launchArguments, pythonOf } from './services.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface CheckTarget extends Launch {
   /** A unit, or the user if there is no service. */
@@ -35,7 +36,7 @@ interface Fault {
   readonly hint: string
 }
 
-export const PASS_PYTHON = "join again with --python and Airflow's interpreter, or run `plenum verify`"
+export const passPython = (): string => `join again with --python and Airflow's interpreter, or run ${plenum('verify')}`
 
 /** Makes Airflow log in even if the hub declares nothing. */
 export const LOGIN_TEST: ProbedId = { kind: 'variable', id: 'plenum-login-test' }
@@ -51,7 +52,7 @@ export async function checkAirflow(
     const { name } = target
     const workload = serviceWorkload(target)
     if (workload === undefined) {
-      checks.push({ name, state: 'not-checked', message: "Airflow's Python was not found", hint: PASS_PYTHON })
+      checks.push({ name, state: 'not-checked', message: "Airflow's Python was not found", hint: passPython() })
       continue
     }
     const order = { key: fingerprintKey(), lookups: [...(lookups.length === 0 ? [LOGIN_TEST] : lookups), ...external] }
@@ -82,7 +83,7 @@ export function serviceWorkload(target: CheckTarget): Workload | undefined {
       program: 'systemd-run',
       args: launchArguments(target, python, '-'),
       env: { PATH: SYSTEM_PATH },
-      hint: PASS_PYTHON,
+      hint: passPython(),
     },
   )
 }
@@ -95,7 +96,7 @@ export function faultOf(answer: ProbeAnswer): Fault | undefined {
     const cause = explainFailure(answer.failure, answer.kwargsFrom)
     // These may be faults of the way in, such as another interpreter than Airflow's.
     const isUnasked = ['no-airflow', 'startup'].includes(answer.failure.cause)
-    return isUnasked ? { state: 'not-checked', message: cause.text, hint: PASS_PYTHON } : unusable(cause)
+    return isUnasked ? { state: 'not-checked', message: cause.text, hint: passPython() } : unusable(cause)
   }
   const { backend, results } = answer
   const [setting] = causesOf(backend, 'the settings that `join` writes')
@@ -117,7 +118,7 @@ function judgeLookups({ airflow, results }: Answered, lookups: readonly ProbedId
     return {
       state: 'problem',
       message: `Airflow ${airflow} does not get these from Vault: ${abridged(missed, 5)}`,
-      hint: 'run `plenum verify` in the hub to see why',
+      hint: `run ${plenum('verify')} in the hub to see why`,
     }
   const count = [...results].filter(([, { source }]) => source === 'vault').length
   return {

@@ -14,6 +14,7 @@ import {
 import { inviteCommand } from '../../../hub/access/host-roles.ts'
 import type { Redeemed } from './install.ts'
 import { asRole, readAsProject } from './project-env.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 interface Host {
   /** Where, and as whom, to run `plenum adopt`. */
@@ -44,7 +45,7 @@ export async function requireHostUnchanged(
   if (today === undefined) return undefined
   const gaps = details.values === undefined ? [...today.gaps, OLD_INVITATION] : today.gaps
   const choices = {
-    keep: `run \`plenum adopt -e ${login.environment} --overwrite\` ${host.clone}, and join again`,
+    keep: `run ${plenum('adopt --overwrite', login.environment)} ${host.clone}, and join again`,
     accept: 'join again with --accept-vault',
     afterwards: `either way you need a new invitation, because this one is used up: \`${inviteCommand(login)}\``,
   }

@@ -33,6 +33,7 @@ import { containerEnvsOf } from '../../../hub/env-vars.ts'
 import { hostRecordsFolder } from '../../../hub/access/host-roles.ts'
 import { listSecrets } from '../../../vault/index.ts'
 import { pipelinesIn } from '../../../hub/access/readers.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface InviteOptions extends OperationOptions {
   readonly host: string
@@ -130,17 +131,17 @@ function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRo
   if (role.login !== undefined)
     throw usageError(
       `role ${short} logs in with ${role.login.kind} auth, so it has no secret ID to deliver`,
-      'run `plenum airflow config` for its settings',
+      `run ${plenum('airflow config')} for its settings`,
     )
   if (target.agent?.ports[short] !== undefined)
     throw usageError(
-      `role ${short} reads through \`plenum agent\`, which an invitation does not set up`,
+      `role ${short} reads through ${plenum('agent')}, which an invitation does not set up`,
       'see docs/operate/credentials.md for how to install the agent',
     )
   if (!readsKwargsCommand(hub.airflow.version))
     throw usageError(
       `Airflow ${hub.airflow.version} cannot read its credentials from a file, so a host cannot renew them`,
-      'upgrade to Airflow 2.6.2 or later, or run `plenum airflow config` and set it up by hand',
+      `upgrade to Airflow 2.6.2 or later, or run ${plenum('airflow config')} and set it up by hand`,
     )
   return role
 }

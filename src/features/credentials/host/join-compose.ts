@@ -34,6 +34,7 @@ import { type HostLayout, layoutOf } from './layout.ts'
 import { readAsProject } from './project-env.ts'
 import { todayInClone } from './today.ts'
 import { requireRunnerApart } from '../../../core/hosts/runner.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface ComposePlan {
   readonly invitation: Invitation
@@ -69,7 +70,7 @@ export async function planComposeJoin(
   if (writtenAt(text, ['airflow', 'compose']) !== true)
     throw unfit(
       `${file} lacks \`airflow.compose: true\``,
-      "run `plenum adopt` on a developer's machine, and pull the result",
+      `run ${plenum('adopt')} on a developer's machine, and pull the result`,
     )
   await checkInvitation(invitation, options.signal)
   const earlier = [

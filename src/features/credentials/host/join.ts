@@ -30,6 +30,7 @@ import { isProjectRole } from './project-env.ts'
 import { environmentOf, otherBackendVariables, pythonOf, servicesOf } from './services.ts'
 import { type ServiceWithEnv, todayInServices } from './today.ts'
 import { MANUAL_SET_UPS, requireRunnerApart } from '../../../core/hosts/runner.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface JoinOptions extends OperationOptions {
   /** The user that Airflow runs as, by default `airflow`. With Compose, the one who runs it: the clone's owner. */
@@ -78,7 +79,7 @@ export async function planJoin(invitation: Invitation, options: JoinOptions): Pr
   if (invitation.roles.some(({ short }) => short === WRITER))
     throw usageError(
       "this invitation has the writing role, which only the API server's container may get",
-      "pass --compose with the folder of the hub's clone, or invite this host with `plenum credentials invite airflow`",
+      `pass --compose with the folder of the hub's clone, or invite this host with ${plenum('credentials invite airflow')}`,
     )
   const account = await requireAccount(options.user ?? 'airflow')
   await checkInvitation(invitation, options.signal)
@@ -92,7 +93,7 @@ export async function planJoin(invitation: Invitation, options: JoinOptions): Pr
   if (earlier.length > 0 && options.overwrite !== true)
     throw new CommandError('host-unfit', `Airflow is already set up with ${earlier.join(', ')}; nothing was changed`, {
       hint: isNew
-        ? 'to override that, pass --overwrite. The old files stay, and their secret ID works until you run `plenum credentials retire`'
+        ? `to override that, pass --overwrite. The old files stay, and their secret ID works until you run ${plenum('credentials retire')}`
         : 'a host has one user and one role for each environment. To take the credentials away from the earlier ones, pass --overwrite',
     })
   const roles = invitation.roles.map(({ short }) => short).join(', ')

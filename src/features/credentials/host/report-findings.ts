@@ -8,6 +8,7 @@ import { EFFECTS } from '../../../core/probe/verdict.ts'
 import type { HostReport, ReportedFinding } from '../../../core/records/host-report.ts'
 import type { Obstacle } from '../../../core/workloads/workload.ts'
 import { faultOf, LOGIN_TEST } from './check.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface NamedAnswer {
   readonly name: string
@@ -84,5 +85,5 @@ function ofLookup(subject: string, { source, delivery, failure, asksApiServer }:
       : []
   const cause = failure && explainFailure(failure)
   const message = [EFFECTS[source], cause?.text ?? []].flat().join(': ')
-  return [{ state: 'problem', message, hint: cause?.hint ?? 'run `plenum verify` to see why' }]
+  return [{ state: 'problem', message, hint: cause?.hint ?? `run ${plenum('verify')} to see why` }]
 }

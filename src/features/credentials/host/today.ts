@@ -13,6 +13,7 @@ import { airflowProcesses } from '../processes.ts'
 import { type Account, findAccount } from './account.ts'
 import { type CheckTarget, serviceWorkload } from './check.ts'
 import { type AirflowService, environmentOf, launchArguments, pythonOf, servicesOf } from './services.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface ServiceWithEnv {
   readonly service: AirflowService
@@ -60,7 +61,7 @@ export async function todayInServices(
         }
       : {
           message: `the Airflow of user ${account.name}, because no systemd service starts it`,
-          hint: 'as that user, run `plenum adopt -e ENV` in a clone of the hub, which compares and keeps its values',
+          hint: `as that user, run ${plenum('adopt', 'ENV')} in a clone of the hub, which compares and keeps its values`,
           isBlocking: isRunning,
         }
   const sets = services.map(
@@ -95,6 +96,6 @@ export async function todayInClone(
   const answer = failure === undefined ? parseAnswer(stdout) : undefined
   if (answer !== undefined) return answer.today
   const message = `the clone, because Plenum ${failure ?? 'gave no answer'} as user ${account.name}`
-  const hint = `to see why, run \`plenum adopt -e ENV --dry-run\` as that user in ${folder}`
+  const hint = `to see why, run ${plenum('adopt --dry-run', 'ENV')} as that user in ${folder}`
   return { values: [], gaps: [{ message, hint, isBlocking: true }] }
 }

@@ -12,7 +12,7 @@ import { blocked } from '../../../core/workloads/launcher.ts'
 import type { FoundWorkloads } from '../../../core/workloads/workload.ts'
 import { airflowProcesses } from '../processes.ts'
 import { requireAccount } from './account.ts'
-import { type CheckTarget, PASS_PYTHON, serviceWorkload, userTarget } from './check.ts'
+import { type CheckTarget, passPython, serviceWorkload, userTarget } from './check.ts'
 import type { Delivery } from './delivery.ts'
 import { layoutOf } from './layout.ts'
 import { environmentOf, pythonOf, servicesOf } from './services.ts'
@@ -50,7 +50,7 @@ async function findServices({ uid, launch }: Delivery): Promise<HostWorkloads> {
     targets.push({ ...service, name: service.unit, python })
   }
   const workloads = targets.flatMap((one) => serviceWorkload(one) ?? [])
-  if (workloads.length === 0) return blocked('failed', "Airflow's Python was not found", PASS_PYTHON)
+  if (workloads.length === 0) return blocked('failed', "Airflow's Python was not found", passPython())
   const isRunning = startedAt < Infinity || running.length > 0
   const { obstacles } = blocked('not-running', 'Airflow is not running', 'start it, or see its log for why it stops')
   return { workloads, obstacles: isRunning ? [] : obstacles, startedAt }

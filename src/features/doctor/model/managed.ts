@@ -3,6 +3,7 @@ import { type ManagedService, SERVICE_TITLES } from '../../../airflow/index.ts'
 import type { Facts } from './facts.ts'
 import { isSample } from './places.ts'
 import type { DoctorFinding } from './rule.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function managedServicesOf({ managed }: Pick<Facts, 'managed'>): ManagedService[] {
   return [...new Set(managed.environments.map(({ service }) => service))]
@@ -20,7 +21,7 @@ export function soleService({ managed, services }: Facts): ManagedService | unde
 }
 
 export function configHint(service: ManagedService): string {
-  return `Run \`plenum airflow config ${service} -e ENVIRONMENT\` to write the settings for ${SERVICE_TITLES[service]} to a private file`
+  return `Run ${plenum(`airflow config ${service}`, 'ENVIRONMENT')} to write the settings for ${SERVICE_TITLES[service]} to a private file`
 }
 
 /** Adapts a finding's hint to a managed service, where users have no access to Airflow's files, shell or database. */

@@ -40,6 +40,7 @@ import type {
 import { withAliases } from '../../../terminal/aliases.ts'
 import type { Shape } from '../../../hub/hub.ts'
 import { envVarsNamed } from '../../../hub/pages.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** State that is preserved across retries. */
 interface RetryState {
@@ -135,7 +136,7 @@ function change(
     },
   }
   const approve = async (review: EntryReview): Promise<boolean> => {
-    screen.print(screen.calls(reviewText(review, screen.paint)))
+    screen.print(reviewText(review, screen.paint))
     if (dryRun) return false
     const hasTyped = screen.interactive && memory.typed !== undefined
     return hasTyped && !yes ? confirmTyped(review, screen) : confirmOrFail(actionText(review), options, screen)
@@ -220,11 +221,7 @@ async function prepareRetry(
 function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen: Screen): number {
   const { status, action, version, unfinished } = changed
   const undo = changed.undo === null ? null : `\`${changed.undo}\``
-  screen.document({
-    ...withAliases(changed, { login: { fix: 'hint' } }),
-    notes: changed.notes.map((note) => screen.calls(note)),
-    undo: undo === null ? null : screen.calls(undo).slice(1, -1),
-  })
+  screen.document(withAliases(changed, { login: { fix: 'hint' } }))
   if (status !== 'saved') {
     screen.say(status === 'unchanged' ? 'nothing to change: the entry is already up to date' : 'nothing was changed')
     return status === 'unchanged' || dryRun ? 0 : 1
@@ -234,11 +231,11 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
   screen.say(`${done}${undo === null ? '' : `; to undo, run ${undo}`}`)
   for (const text of changed.afterwards ?? []) screen.say(text)
   if (action === 'add' && changed.kind === 'connection')
-    screen.say(`Next: run \`plenum test ${shellQuote(changed.id)}\` to test the connection`)
+    screen.say(`Next: run ${plenum(`test ${shellQuote(changed.id)}`)} to test the connection`)
   for (const text of unfinished)
     screen.fail(
       `the change was saved, but a follow-up step failed: ${text}`,
-      'run `plenum apply` to complete the remaining steps',
+      `run ${plenum('apply')} to complete the remaining steps`,
       'entry-unfinished',
     )
   const isStale = changed.login !== undefined && reportLogin(changed.login, screen)

@@ -19,7 +19,7 @@ export async function declare(options: DeclareFlags, screen: Screen, names: read
       ...files.map((file) => `  edits ${file}`),
       ...notes.map((note) => screen.paint.warn(`  ! ${visible(note)}`)),
     ]
-    screen.print(screen.calls(lines.join('\n')))
+    screen.print(lines.join('\n'))
     return !isDryRun && confirmOrFail(action, options, screen)
   }
   const hub = openHub(options, screen, 'unchecked')

@@ -14,6 +14,7 @@ import { NOT_DECLARED } from '../../../hub/external.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 type ListRow = Omit<EntrySummary, 'kind'> & Pick<EnvVarSummary, 'isOlder'> & { readonly kind: string }
 
@@ -113,7 +114,7 @@ export function reviewText(review: EntryReview, paint: Paint): string {
     ...((review.action === 'remove' || review.action === 'rename') &&
     review.kind !== 'secret' &&
     review.envVar === undefined
-      ? [paint.dim(`  run \`plenum uses ${visible(shellQuote(review.id))}\` to see which DAGs use it`)]
+      ? [paint.dim(`  run ${plenum(`uses ${visible(shellQuote(review.id))}`)} to see which DAGs use it`)]
       : []),
   ].join('\n')
 }

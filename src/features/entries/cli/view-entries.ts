@@ -4,7 +4,7 @@ import { listEntries } from '../list.ts'
 import { revealField, showEntry } from '../show.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { namePrefix } from '../../../hub/index.ts'
-import { DECLARE_HINT } from '../../../hub/external.ts'
+import { declareHint } from '../../../hub/external.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { entryText, listText } from './output.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
@@ -16,7 +16,7 @@ export async function list(options: ListFlags, screen: Screen, find: string | un
   const entries = await runReadOnly(options, screen, (hub, how) => listEntries(hub, { ...options, ...how, find }))
   if (entries.length === 0) screen.say(`no matching entries in ${options.environment}`)
   else screen.print(listText(entries, Date.now(), screen.paint))
-  if (entries.some(({ awaitsDeclaration }) => awaitsDeclaration)) screen.say(DECLARE_HINT)
+  if (entries.some(({ awaitsDeclaration }) => awaitsDeclaration)) screen.say(declareHint())
   screen.document({ entries })
   return 0
 }
@@ -29,7 +29,7 @@ export async function show(options: ShowFlags, screen: Screen, name: string): Pr
       prefix: namePrefix(hub.hub),
     }))
     screen.print(entryText(entry, prefix, Date.now(), screen.paint))
-    if (entry.awaitsDeclaration) screen.say(DECLARE_HINT)
+    if (entry.awaitsDeclaration) screen.say(declareHint())
     screen.document(entry)
     return 0
   }

@@ -12,10 +12,11 @@ import { withAliases } from '../../../terminal/aliases.ts'
 import { checkLines } from '../../../terminal/check-lines.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { type ExplainedLookUp, explainLookUp, OTHER_TEAMS } from '../why.ts'
+import { type ExplainedLookUp, explainLookUp, otherTeams } from '../why.ts'
 import type { LookupStep } from '../why-trace.ts'
 import { stepOf } from '../why-verdict.ts'
 import type { WhyFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function why(options: WhyFlags, screen: Screen, name: string): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -33,10 +34,8 @@ export async function why(options: WhyFlags, screen: Screen, name: string): Prom
       signal,
     })
   })
-  screen.print(screen.calls(lookupText(found, strict, screen.paint)))
-  screen.document(
-    withAliases({ ...found, mend: found.mend === null ? null : screen.calls(found.mend) }, { mend: 'hint' }),
-  )
+  screen.print(lookupText(found, strict, screen.paint))
+  screen.document(withAliases(found, { mend: 'hint' }))
   return found.ok ? 0 : 1
 }
 
@@ -51,7 +50,7 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
     ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
     ...(mend === null ? [] : [`fix:    ${mend.split('\n').map(visible).join('\n        ')}`]),
   ]
-  const untested = `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the connection itself`
+  const untested = `only the lookup was checked; run ${plenum(`test ${visible(shellQuote(id))}`)} to test the connection itself`
   return [
     verdict,
     [
@@ -63,7 +62,9 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
     ],
     [
       ...checkLines(others, paint),
-      ...(ok && checks.includes(OTHER_TEAMS) ? [`${OTHER_TEAMS.message}; ${OTHER_TEAMS.hint}`] : []),
+      ...(ok && checks.some(({ message }) => message === otherTeams().message)
+        ? [`${otherTeams().message}; ${otherTeams().hint}`]
+        : []),
       ...(ok && kind === 'connection' ? [untested] : []),
     ],
   ]

@@ -11,6 +11,7 @@ import type { ExportFormat } from '../formats.ts'
 import type { ExportFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function exportCommand(
   options: ExportFlags,
@@ -49,7 +50,7 @@ export async function exportCommand(
     screen.warn("Airflow's import command requires a file name that ends in .json")
   if (result.serviceSecrets > 0)
     screen.say(
-      `Not included: ${plural(result.serviceSecrets, 'service secret')}. Use \`plenum env\` to export service secrets.`,
+      `Not included: ${plural(result.serviceSecrets, 'service secret')}. Use ${plenum('env')} to export service secrets.`,
     )
   screen.document({ format, file: isWritten ? out : undefined, complete: isComplete, ...report })
   return isOk ? 0 : 1

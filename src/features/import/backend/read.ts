@@ -19,6 +19,7 @@ import { filesOfFolder } from '../folder.ts'
 import type { ImportOptions } from '../options.ts'
 import { type WantedIds, wantedIds } from './ids.ts'
 import { backendReading } from './reading.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const LOCATE =
   'say where Airflow runs with --airflow PYTHON, --compose DIR or --kubectl. For a local Airflow that is not running, load its environment variables into this shell, or pass --airflow-home'
@@ -48,7 +49,7 @@ export async function readBackend(
       (answers.some(({ backend }) => backend.isVault)
         ? {
             message: `Airflow already reads a Vault in ${names}`,
-            hint: 'for another Vault, use `plenum import vault --prefix FOLDER`',
+            hint: `for another Vault, use ${plenum('import vault --prefix FOLDER')}`,
           }
         : { message: `no secrets backend is configured in ${names}`, hint: LOCATE })
     throw new ImportError('import-backend-unasked', message, { hint })

@@ -10,6 +10,7 @@ import type { BackendRead } from '../../../core/probe/backend.ts'
 import { type Finding, type FoundEntry, type Reading, readLookedUp } from '../../../sources/read/index.ts'
 import { matches } from '../../../sources/read/patterns.ts'
 import { NAME_IDS, type WantedIds } from './ids.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 type Result = FoundEntry | Finding
 type Reads = readonly [BackendRead, ...BackendRead[]]
@@ -83,7 +84,7 @@ function missing(read: BackendRead, { ids, named }: WantedIds, answered: readonl
   const text = read.excludedBy === undefined ? 'not in the backend' : `excluded by the backend's ${read.excludedBy}`
   const hint = isNamed
     ? "check the id, and omit the backend's prefix"
-    : 'if Airflow gets it from its environment or database, `plenum adopt` imports it'
+    : `if Airflow gets it from its environment or database, ${plenum('adopt')} imports it`
   return [{ ...about(read), severity: isNamed ? 'error' : 'warning', code: 'import-backend-missing', text, hint }]
 }
 
@@ -95,14 +96,14 @@ function choose([first, ...others]: Reads, secrets: ReadonlyMap<string, string>)
   const text = `${placeOf(first)} and ${placeOf(rival)} have different values`
   const finding = { ...about(first), code: 'import-collision', text } as const
   return rank(rival) === rank(first)
-    ? [{ ...finding, severity: 'error', hint: 'make the values equal, or store the right one with `plenum add`' }]
+    ? [{ ...finding, severity: 'error', hint: `make the values equal, or store the right one with ${plenum('add')}` }]
     : [entry, { ...finding, severity: 'warning', hint: 'the first is imported, because tasks get that one' }]
 }
 
 function entryOf(read: BackendRead, secrets: ReadonlyMap<string, string>): Result {
   const { kind, id, fields, retyped } = read
   const row = readLookedUp(kind === 'connection' ? kind : 'variable', id, fields?.reveal() ?? {})
-  if (row.kind === 'blanked') return failure('error', { ...read, error: 'emptied by `plenum import finish`' })
+  if (row.kind === 'blanked') return failure('error', { ...read, error: `emptied by ${plenum('import finish')}` })
   if (row.kind === 'finding') return { ...row.finding, ...about(read), hint: 'correct the secret in the backend' }
   const option = kind === 'option' ? id : undefined
   const notes = retyped.map((field) => ({ kind: 'normalised' as const, text: `the ${field} is imported as a string` }))

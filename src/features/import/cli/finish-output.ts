@@ -7,6 +7,7 @@ import type { ServiceReader } from '../../../sources/read/index.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 interface Extent {
   readonly files: readonly string[]
@@ -64,7 +65,7 @@ export function warnIfBackendUnset(services: readonly ServiceReader[], screen: S
   const names = new Set(airflow.map(({ name }) => name))
   screen.warn(
     `no service sets AIRFLOW__SECRETS__BACKEND, so Airflow (${[...names].join(', ')}) may not read Vault yet`,
-    'first apply the settings from `plenum airflow config compose`, then check them with `plenum verify --airflow`',
+    `first apply the settings from ${plenum('airflow config compose')}, then check them with ${plenum('verify --airflow')}`,
   )
 }
 
@@ -78,7 +79,7 @@ function byHandText({ where, ids, text }: ManualStep): string {
 
 /** `databaseFlags` are the options that `import undo` needs to find the database again. */
 export function reportFinishOutcome(outcome: FinishOutcome, databaseFlags: readonly string[], screen: Screen): void {
-  const undo = ['plenum import undo', outcome.id, ...databaseFlags].join(' ')
+  const undo = [commandLine('import undo'), outcome.id, ...databaseFlags].join(' ')
   screen.say(`cleaned up: ${extentOf(outcome) || 'nothing was left to remove'}`)
   screen.say(`to undo the clean-up, run \`${undo}\` (the undo record is stored in Vault)`)
   for (const { where, text } of outcome.left) screen.sayAlways(`x ${where}: ${text}`)

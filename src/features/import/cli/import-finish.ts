@@ -14,6 +14,7 @@ import { reportSelection } from './report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function finishCommand(
   source: ImportSource,
@@ -84,7 +85,7 @@ function warnAboutOtherCleanUp({ id, source, database }: UndoIndex, screen: Scre
   const databaseLabel = database === undefined ? '' : `, ${database.label},`
   screen.warn(
     `a clean-up of ${source}${databaseLabel} was interrupted (${id})`,
-    `run \`plenum import finish ${source}\` to resume it, or \`plenum import undo ${id}\` to undo it`,
+    `run ${plenum(`import finish ${source}`)} to resume it, or ${plenum(`import undo ${id}`)} to undo it`,
   )
 }
 

@@ -14,6 +14,7 @@ import { extentOf } from './finish-output.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 type RecordFlags = HubOptions & Pick<SourceOptions, 'port' | 'dryRun' | 'yes'>
 
@@ -84,7 +85,7 @@ export async function undoCommand(
   for (const { where, text } of outcome.left) screen.sayAlways(`x ${where}: ${text}`)
   if (outcome.left.length > 0)
     screen.sayAlways(
-      'Some values were not restored, so the undo record was kept. Fix the problems above or revert any later edits, then run this command again. To restore a value manually, get it with `plenum show ID --reveal FIELD`.',
+      `Some values were not restored, so the undo record was kept. Fix the problems above or revert any later edits, then run this command again. To restore a value manually, get it with ${plenum('show ID --reveal FIELD')}.`,
     )
   screen.document(withAliases(outcome, { left: MESSAGE }))
   return outcome.left.length === 0 ? 0 : 1

@@ -29,9 +29,10 @@ import { showingPlans } from '../../../terminal/plan-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { confirmApply } from '../../../terminal/apply-report.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
-const AFTER_BACKEND =
-  "Airflow still reads its old backend, whose other ids were not seen. Once all are imported, remove that backend's settings, and run `plenum adopt` or start Airflow with `plenum run`"
+const afterBackend = (): string =>
+  `Airflow still reads its old backend, whose other ids were not seen. Once all are imported, remove that backend's settings, and run ${plenum('adopt')} or start Airflow with ${plenum('run')}`
 
 export async function importCommand(
   source: ImportSource,
@@ -80,7 +81,7 @@ export async function importCommand(
       return conclude(run, undefined, !isFailure)
     }
     const status = await (mode === 'check' ? check(run) : runImport(run))
-    if (source === 'backend' && status === 0) screen.say(AFTER_BACKEND)
+    if (source === 'backend' && status === 0) screen.say(afterBackend())
     return status
   })
 }

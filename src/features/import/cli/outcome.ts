@@ -7,6 +7,7 @@ import type { ArrivalFinding, ArrivalOutcome } from '../../../core/verify/index.
 import { type AddressProblem, problemLines } from '../../../terminal/apply-output.ts'
 import { untriedReaders } from '../outcome.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Returns a summary such as `1012 of 1012 entries read back from Vault, identical to the source`. */
 export function readBackSummary(proof: readonly ArrivalFinding[]): string {
@@ -64,7 +65,7 @@ const OUTCOME_TEXTS: {
   }),
   denied: () => ({
     text: 'the role that needs this entry is not allowed to read it',
-    hint: 'run `plenum plan` to see the expected policy and role',
+    hint: `run ${plenum('plan')} to see the expected policy and role`,
   }),
   lost: ({ reason }) => ({ text: `Airflow's lookup would fail: ${reason}`, hint: undefined }),
   failed: ({ text }) => ({ text, hint: undefined }),

@@ -14,6 +14,7 @@ import { ImportError } from '../../../sources/read/index.ts'
 import type { VaultClient } from '../../../vault/index.ts'
 import { componentOf, type Entered, enterTemporary } from './enter.ts'
 import { isStopped, refreshed, runInStack, type Stack } from './stack.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 interface ServedOptions extends OperationOptions {
   readonly endpoint: Endpoint
@@ -56,7 +57,7 @@ export async function requireStackServed(hub: OpenHub, found: Stack, options: Se
       if (!asked.includes(service.name)) temporary.push(await enterTemporary(stack, service, ['--build']))
     return { ...live, workloads: [...live.workloads, ...temporary.map(({ workload }) => workload)] }
   }
-  const refuse = (why: string, hint = 'run `plenum verify` to see why'): ImportError => rowsNeeded(why, hint)
+  const refuse = (why: string, hint = `run ${plenum('verify')} to see why`): ImportError => rowsNeeded(why, hint)
   try {
     await requireServed(hub, { entries, key, lookups, findWorkloads, refuse, timeoutMs: PROBE_MS, observer, signal })
   } finally {

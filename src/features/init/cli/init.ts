@@ -17,6 +17,7 @@ import { addService, type ServiceOptions, wantsService } from './service.ts'
 import type { FoundVersion } from '../template.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { mayShareStore } from '../../../terminal/share-store.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 type Options = GlobalOptions & InitOptions & Pick<AttachOptions, 'newStore'> & ServiceOptions
 
@@ -27,7 +28,8 @@ const NEXT_STEPS = [
   ['plenum run -- airflow standalone', 'start Airflow with this hub'],
 ]
 
-const ADOPT = '`plenum adopt` moves the connections and variables of an existing project into Vault'
+const adoptHint = (): string =>
+  `${plenum('adopt')} moves the connections and variables of an existing project into Vault`
 
 export async function init(options: Options, screen: Screen): Promise<number> {
   const given = resolve(options.hub ?? '.')
@@ -64,7 +66,7 @@ export async function init(options: Options, screen: Screen): Promise<number> {
     )
   const start = hasService ? await addService(draft, options, screen) : undefined
   const steps = start === undefined ? NEXT_STEPS : [...NEXT_STEPS.slice(0, 1), ...start.map((line) => [line])]
-  if (existing !== 'none') screen.say(ADOPT)
+  if (existing !== 'none') screen.say(adoptHint())
   const enter = folder === process.cwd() ? [] : [[`cd ${shown(folder)}`]]
   screen.say(`\nnext steps:\n${indented([...enter, ...steps])}`)
   screen.document({ created: true, file, hub: name, project, store: draft.store, ...versions, files })
@@ -73,7 +75,7 @@ export async function init(options: Options, screen: Screen): Promise<number> {
 
 async function initExisting(found: FoundHub, options: Options, screen: Screen): Promise<number> {
   if (options.vault === 'service')
-    screen.say('to move an existing hub to the service, run `plenum adopt --vault service`')
+    screen.say(`to move an existing hub to the service, run ${plenum('adopt --vault service')}`)
   const attached = await attachStore(found, {
     ...options,
     observer: screen,
@@ -95,7 +97,7 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
     declined: 'nothing was changed',
     reset: `environment ${options.environment} will start with an empty store`,
     moved: `moved the store to ${store}`,
-    shared: `this folder now uses the store in ${store}; run \`plenum up\` to write Airflow's settings`,
+    shared: `this folder now uses the store in ${store}; run ${plenum('up')} to write Airflow's settings`,
   }
   screen.say(messages[attached.outcome])
   screen.document({ created: false, file: found.file, ...attached })
@@ -111,7 +113,7 @@ async function isWanted({ outerHub, existing }: HubDraft, { yes, dryRun }: Optio
   if (yes === true || (outerHub === undefined && existing !== 'configured')) return true
   const [problem, advice] =
     outerHub === undefined
-      ? ['this folder already has an Airflow project', ADOPT]
+      ? ['this folder already has an Airflow project', adoptHint()]
       : [
           `this folder is inside the hub defined by ${shown(outerHub)}`,
           'commands that you run here already use that hub',

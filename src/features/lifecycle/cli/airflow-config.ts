@@ -6,13 +6,14 @@ import { type AirflowConfigOptions, configureAirflow, wheelNotes } from '../airf
 import { externalConfig, renderExternalConfig } from '../external-config.ts'
 import { configureManagedService } from '../managed-config.ts'
 import { type ManagedService, SERVICE_TITLES } from '../../../airflow/index.ts'
-import { commandLineFor, type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { prepareAuthMethods } from './auth-setup.ts'
 import type { AirflowConfigFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { accessOf, hasExternalLogin, type HubRole } from '../../../hub/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function airflowConfig(
   options: AirflowConfigFlags,
@@ -81,11 +82,11 @@ async function managedConfig(
   screen.say(`Wrote ${shown(config.file)}. It contains Airflow's secret ID: do not commit or share it.`)
   screen.say(`These steps follow the ${title} documentation and have not been tested against the service.`)
   screen.say(
-    'They replace any secrets backend that the service currently uses. Import it first with `plenum import backend`.',
+    `They replace any secrets backend that the service currently uses. Import it first with ${plenum('import backend')}.`,
   )
   screen.print(config.steps.flatMap(({ text, commands }, index) => [`# ${index + 1}. ${text}`, ...commands]).join('\n'))
   screen.say(
-    `Before you load the file, check the secret ID with \`${commandLineFor('verify', hub)}\`. To confirm that the service can reach Vault, run the DAG that \`${commandLineFor('airflow dag', hub)}\` prints on ${title}.`,
+    `Before you load the file, check the secret ID with ${plenum('verify', hub.environment)}. To confirm that the service can reach Vault, run the DAG that ${plenum('airflow dag', hub.environment)} prints on ${title}.`,
   )
   screen.document(config)
   return 0

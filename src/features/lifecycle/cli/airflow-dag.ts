@@ -6,6 +6,7 @@ import { openHub, requireProject } from '../../../core/runtime/open-hub.ts'
 import { PERIODS } from '../../../core/schedule/periods.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { AirflowDagFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function airflowDag(options: AirflowDagFlags, screen: Screen): number {
   const { project, every } = options
@@ -15,7 +16,7 @@ export function airflowDag(options: AirflowDagFlags, screen: Screen): number {
   const dag = probeDag(hub, { project, withQueue, cron: every && PERIODS[every].cron })
   if (dag === undefined)
     throw new CommandError('entry-unknown', `no connections or variables to check in ${environment}`, {
-      hint: 'declare one with `plenum add`',
+      hint: `declare one with ${plenum('add')}`,
     })
   screen.print(dag.text.trimEnd())
   screen.document(dag)

@@ -10,6 +10,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { VaultError } from '../../../vault/index.ts'
 import type { AirflowConfigFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * Checks the Vault auth methods that the roles use, and configures them if `--setup` was passed. Returns false if
@@ -93,7 +94,7 @@ async function setUp(
     })
     if (preview === undefined)
       screen.say(
-        `configured auth/${method.mount} for ${about}. Login was not tested: run \`plenum verify --kubectl\` to test it`,
+        `configured auth/${method.mount} for ${about}. Login was not tested: run ${plenum('verify --kubectl')} to test it`,
       )
     return true
   } catch (error) {

@@ -12,6 +12,7 @@ import { findEmbeddedLoss } from '../../../core/runtime/embedded/missing-store.t
 import { hasStore } from '../../../core/runtime/store-location.ts'
 import { fillClone, type FilledClone } from '../../adopt/index.ts'
 import type { UpFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function fill(
   hub: OpenHub,
@@ -34,7 +35,7 @@ export async function fill(
 
 function askToTake(names: readonly string[], from: string, screen: Screen): Promise<boolean> {
   screen.say([`These values differ in ${visible(from)}:`, ...names.map((name) => `  ${visible(name)}`)].join('\n'))
-  screen.say('If you take them, `plenum restore` can bring back yours.')
+  screen.say(`If you take them, ${plenum('restore')} can bring back yours.`)
   return askYesNo("Replace this clone's values?", false, screen.io)
 }
 

@@ -7,7 +7,7 @@ import { type HubOptions, type OpenHub, openHub, reopenHub } from '../../../core
 import { findRunning } from '../../../core/runtime/embedded/running.ts'
 import { isTemporary } from '../../../core/runtime/embedded/temporary-server.ts'
 import { usesEmbedded, usesLocalVault, usesService } from '../../../core/runtime/with-vault.ts'
-import { FILL_HINT } from '../../../core/verify/hints.ts'
+import { fillHint } from '../../../core/verify/hints.ts'
 import { applySummary } from '../../../terminal/apply-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { HeldServer } from '../hold-server.ts'
@@ -73,5 +73,5 @@ export function reportStartupApply(report: UpReport, screen: Screen): void {
     screen.stderrPaint,
   ))
     screen.sayAlways(line)
-  if (missing.length > 1) screen.sayAlways(`! no values on this machine for ${abridged(missing, 8)}\n  ${FILL_HINT}`)
+  if (missing.length > 1) screen.sayAlways(`! no values on this machine for ${abridged(missing, 8)}\n  ${fillHint()}`)
 }

@@ -18,7 +18,7 @@ export async function plan(options: PlanFlags & Pick<ApplyFlags, 'claim'>, scree
     const made = await interruptible((signal) =>
       planHub(hub, { overwrite, atOnce, handOver, project, observer, signal, claims: options.claim }),
     )
-    screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
+    screen.print(renderPlan(made, { paint: screen.paint, all, now: Date.now() }))
     screen.document(planDocument(made))
     const status = reportSkippedProjects(made, screen) ? 1 : exitCode && !isEmptyPlan(made) ? STATUS_CHANGES : 0
     return { status, findings: findingsOfPlan(hub.hub, made) }

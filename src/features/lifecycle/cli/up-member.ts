@@ -1,11 +1,12 @@
 /** Prints the result of `plenum up` for a user without the `operator` role. */
 import { describeCheck } from '../../../core/reconcile/report-findings.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
-import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { MemberReport } from '../up-member.ts'
 import { block } from './up-output.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 /** Returns the exit status. */
 export function reportMember(hub: OpenHub, { kind, address }: Endpoint, report: MemberReport, screen: Screen): number {
@@ -19,7 +20,9 @@ export function reportMember(hub: OpenHub, { kind, address }: Endpoint, report: 
     ...block('apply', applied.length === 0 ? ['skipped: requires the `edit` role'] : applied.map(applySummary)),
     ...(found.length === 0 ? [] : block('entries', found)),
     "\n  Left to the hub's operator: policies, roles, deletions, and issuing and checking credentials for Airflow and containers.",
-    ...(reads ? [`  Start Airflow with your own login: \`${commandLineFor('run', hub)} -- airflow standalone\``] : []),
+    ...(reads
+      ? [`  Start Airflow with your own login: \`${commandLine('run', hub.environment)} -- airflow standalone\``]
+      : []),
   ]
   screen.say(lines.join('\n'))
   const problems = applied.flatMap(({ notDone }) => notDoneLines(notDone, paint))

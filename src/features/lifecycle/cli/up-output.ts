@@ -7,6 +7,7 @@ import { applySummary, notDoneLines, problemLines } from '../../../terminal/appl
 import { table } from '../../../base/text/table.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 import { attachPolicyHint } from '../../../hub/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Returns only the report's problem lines, for `-q`. */
 export function upProblems(report: UpReport, paint: Paint): string[] {
@@ -20,10 +21,10 @@ export function renderUp(report: UpReport, paint: Paint): string {
     ...block('verify', [
       ...verifySummaryLines(report.verify),
       ...findingLines(report.verify, paint),
-      'not checked in Airflow: run `plenum verify` while Airflow is running',
+      `not checked in Airflow: run ${plenum('verify')} while Airflow is running`,
     ]),
     ...dockerLines(report),
-    ...block('web UI', ['run `plenum ui` to open the hub in your browser']),
+    ...block('web UI', [`run ${plenum('ui')} to open the hub in your browser`]),
     '',
     ...nextLines(report),
   ].join('\n')
@@ -54,7 +55,7 @@ function vaultLines({ vault: { kind, address, containers, data }, service }: UpR
     data === undefined ? where : `${where}; data in ${data}`,
     ...(containers === undefined
       ? []
-      : [`containers can reach it at ${containers}: see \`plenum airflow config compose\``]),
+      : [`containers can reach it at ${containers}: see ${plenum('airflow config compose')}`]),
   ])
 }
 
@@ -75,7 +76,7 @@ function nextLines(report: UpReport): string[] {
   if (airflow.policy !== undefined)
     return [
       `${MARGIN}Airflow keeps its own login: ${attachPolicyHint({ name: airflow.policy })}.`,
-      `${MARGIN}Run \`plenum airflow config -e ${environment}\` to see what its settings need.`,
+      `${MARGIN}Run ${plenum('airflow config', environment)} to see what its settings need.`,
     ]
   const isForContainers = compose === undefined ? service !== undefined : compose.environment === environment
   if (!isForContainers) return airflowLines(report)

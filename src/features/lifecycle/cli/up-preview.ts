@@ -19,7 +19,7 @@ export function showPreparation(
   start: string | undefined,
   screen: Screen,
 ): string[] {
-  screen.print(screen.calls(renderPlan(plan, { paint: screen.paint, all: false, now: Date.now() })))
+  screen.print(renderPlan(plan, { paint: screen.paint, all: false, now: Date.now() }))
   const { run, environment, target } = hub
   const settings = run.airflowEnv(environment)
   const credentials = dirname(run.credentials(environment, 'airflow').folder)

@@ -3,7 +3,7 @@
  * lookups. If the environment uses the embedded server, the command starts that server first and keeps it running.
  */
 import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
-import { commandLineFor, findHub, type OpenHub, openHub, peekHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { findHub, type OpenHub, openHub, peekHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import { warnOfUntried } from '../../../core/reconcile/verify-roles.ts'
 import { hasSameStore, separateIfGiven } from '../../../core/runtime/other-checkout.ts'
@@ -54,6 +54,7 @@ import { isInPipeline } from '../../../terminal/consent-rule.ts'
 import { COMPARISON } from '../../../core/switch-over/require-same.ts'
 import { fill } from './fill.ts'
 import { type FilledClone, requireCloneUnchanged, warnOfUnwiredServices } from '../../adopt/index.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 type Filled = UpFlags & {
   readonly clone?: FilledClone | undefined
@@ -81,11 +82,14 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
   }
   const { from, dryRun } = options
   if (from !== undefined && hub.target.kind === 'remote')
-    throw usageError('--from fills only a local Vault', 'use `plenum promote` or `plenum import env-file` instead')
+    throw usageError(
+      '--from fills only a local Vault',
+      `use \`plenum promote\` or ${plenum('import env-file')} instead`,
+    )
   if (options.trust !== true && !screen.interactive && dryRun !== true) hub = separateIfGiven(hub, from, screen)
   const approve = async (problem: string) =>
     (from !== undefined && hasSameStore(hub, from)) ||
-    mayShareStore(problem, commandLineFor('up', hub), options, screen)
+    mayShareStore(problem, commandLine('up', hub.environment), options, screen)
   const claim = hub.target.kind === 'service' ? claimServiceStore : shareStore
   const claimed = hub.target.kind === 'remote' ? 'unchanged' : await claim(hub, { observer: screen, approve, dryRun })
   if (claimed === 'declined') {
@@ -151,7 +155,7 @@ function upJoined(options: UpFlags, screen: Screen): number {
   screen.say(`this host has joined ${environment}: .plenum/compose links to the files that its timer writes`)
   screen.warn(
     'plenum.yaml was not applied, and nothing was checked',
-    `run \`${commandLineFor('apply', hub)}\` where you have a login. If env_vars has changed, join again`,
+    `run ${plenum('apply', hub.environment)} where you have a login. If env_vars has changed, join again`,
   )
   screen.document({ hub: hub.hub.name, environment, compose: { environment } })
   return 0
@@ -255,7 +259,7 @@ async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen):
   } finally {
     // The server keeps running even if the user cancels a prompt.
     screen.say(
-      `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with \`${commandLineFor('down', hub)}\`. Its data will not be deleted.`,
+      `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with ${plenum('down', hub.environment)}. Its data will not be deleted.`,
     )
   }
 }
@@ -295,7 +299,7 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: Filled, screen: S
       'entry-denied',
       'the containers were not switched, because their credentials require the `operator` role',
       {
-        hint: `ask the hub's operator, or start Airflow with your own login: \`${commandLineFor('run', hub)} -- airflow standalone\``,
+        hint: `ask the hub's operator, or start Airflow with your own login: \`${commandLine('run', hub.environment)} -- airflow standalone\``,
       },
     )
   }

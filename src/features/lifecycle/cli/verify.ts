@@ -23,6 +23,7 @@ import { offerKubectl } from './offer-kubectl.ts'
 import { table } from '../../../base/text/table.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 import { warnOfUnwiredServices } from '../../adopt/index.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function verify(options: VerifyFlags, screen: Screen): Promise<number> {
   return reportingToCi(options.sarif, screen, async (observer) => {
@@ -53,15 +54,15 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     const ok = isVerified(verified) && lookupsPass(verified.checks, options.strict)
     const { version, provider } = hub.hub.airflow
     for (const warning of versionWarnings(version, provider)) screen.warn(warning)
-    screen.print(screen.calls(renderVerify(report, screen.paint)))
+    screen.print(renderVerify(report, screen.paint))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
-    if (release !== undefined) screen.print(screen.calls(renderRelease(release, screen.paint)))
+    if (release !== undefined) screen.print(renderRelease(release, screen.paint))
     // Verifying the undeclared entries takes another login. Skip them if a login has already failed, because Vault
     // locks a role out after repeated failures.
     const undeclared = report.isolation.some(({ expected }) => expected === 'login')
       ? undefined
       : await interruptible((signal) => verifyUndeclared(hub, { project, observer: screen, signal }))
-    if (undeclared !== undefined) screen.print(screen.calls(undeclared))
+    if (undeclared !== undefined) screen.print(undeclared)
     const lines = checkLines(
       checks.filter((one) => !isFromReport(one)),
       screen.paint,
@@ -71,8 +72,8 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
       ({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved',
     )
     const scope = project === undefined ? '--all' : `--project ${project}`
-    if (ok && hasConnections) lines.push(`connections were not tested: run \`plenum test ${scope}\` to test them`)
-    screen.print(screen.calls(lines.join('\n')))
+    if (ok && hasConnections) lines.push(`connections were not tested: run ${plenum(`test ${scope}`)} to test them`)
+    screen.print(lines.join('\n'))
     screen.document({
       ...(verifyDocument(report) as object),
       ok,

@@ -6,6 +6,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { readVaultEnvironment } from '../../../vault/index.ts'
 import { logOut } from '../login.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function logout(options: GlobalOptions, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -17,7 +18,7 @@ export async function logout(options: GlobalOptions, screen: Screen): Promise<nu
   if (result.outcome === 'not-revoked') {
     screen.fail(
       `your session token was removed from this machine, but not revoked: ${result.reason}`,
-      'if someone may have a copy of the token, ask the operator to run `plenum people link NAME`, which revokes your sessions',
+      `if someone may have a copy of the token, ask the operator to run ${plenum('people link NAME')}, which revokes your sessions`,
       'login-not-revoked',
     )
     return 1

@@ -28,6 +28,7 @@ import { listenForStatus, urlOf } from '../../../terminal/status-listener.ts'
 import type { ConfigFlags, MonitorFlags } from './options.ts'
 import type { CheckResult } from '../../../hub/formats/check-result.ts'
 import { usesService } from '../../../core/runtime/with-vault.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const FIRST_JOBS_MS = 120_000
 const MAX_NOTES = 10
@@ -43,7 +44,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   const hub = openHub(options, screen, 'unchecked')
   if (options.jobs === true) return maintain(hub, options, screen)
   if (options.schedule !== undefined) {
-    const login = { role: TIMER.monitor, fix: 'run `plenum monitor setup`' }
+    const login = { role: TIMER.monitor, fix: `run ${plenum('monitor setup')}` }
     const port = listen === 'none' ? undefined : listen.port
     const job = { name: 'monitor', summary: 'Watch the hub', login, port, writable: [], reads: [] }
     return writeService(hub, job, options, screen)
@@ -51,7 +52,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   if (!usesService(hub) && readCredentials(hub.run.credentials(hub.environment, TIMER.monitor)) === undefined)
     screen.warn(
       "the monitor is using the operator's credentials, which can expire",
-      'run `plenum monitor setup` to create dedicated credentials for the monitor',
+      `run ${plenum('monitor setup')} to create dedicated credentials for the monitor`,
     )
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
@@ -132,7 +133,7 @@ function report(alerts: readonly Firing[], checks: readonly CheckResult[], scree
   for (const [index, alert] of alerts.entries()) {
     const next = alerts[index + 1]
     const isSame = next?.name === alert.name && next.notes.join() === alert.notes.join()
-    screen.print(screen.calls(alertText(isSame ? { ...alert, notes: [] } : alert)))
+    screen.print(alertText(isSame ? { ...alert, notes: [] } : alert))
   }
   // The monitor never compares values with plenum.yaml, so that part of `drift` is no news.
   const unchecked = checks.filter(({ code, state, omitted }) => state === 'not-checked' && !omitted && code !== 'drift')

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { createHubFlagInserter } from '../../../base/text/hub-flags.ts'
 import { note, notChecked, problem, routine } from '../../../core/health/outcome.ts'
 import { section } from '../../../hub/formats/status-format.ts'
 import { PLAIN } from '../../../terminal/screen.ts'
@@ -7,7 +6,7 @@ import { briefLines, statusLines, verdictOf } from './status-lines.ts'
 import type { Outcomes } from '../../../core/health/checks.ts'
 import { briefOf } from '../model/brief.ts'
 
-const style = { paint: PLAIN, calls: createHubFlagInserter({ environment: 'prod' }) }
+const style = { paint: PLAIN }
 
 it('shows a dead secret ID once, keeps warnings, and leaves out routine notes', () => {
   const ofRole = (message: string) => ({ findings: [problem(message, 'run `plenum up`', { subject: 'airflow' })] })
@@ -22,9 +21,9 @@ it('shows a dead secret ID once, keeps warnings, and leaves out routine notes', 
   expect([verdictOf(brief), ...briefLines(brief, style)]).toEqual([
     '1 problem, 1 warning',
     'x no live secret ID',
-    '  > run `plenum up -e prod`',
+    '  > run `plenum up`',
     '! due',
-    '  > run `plenum rotate --due -e prod`',
+    '  > run `plenum rotate --due`',
     'not checked: backups, whether connections work',
   ])
 })

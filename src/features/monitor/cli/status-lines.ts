@@ -12,7 +12,7 @@ const INDENT = ' '.repeat('ok  Credentials  '.length)
 
 const MARKS = { ok: 'ok', problem: '!!', 'not-checked': '??', note: '--' } as const
 
-type Style = Pick<Screen, 'calls' | 'paint'>
+type Style = Pick<Screen, 'paint'>
 
 export function verdictOf({ problems, warnings }: Brief): string {
   const count = ({ length }: readonly unknown[], noun: string) => (length === 0 ? [] : [plural(length, noun)])
@@ -20,15 +20,15 @@ export function verdictOf({ problems, warnings }: Brief): string {
 }
 
 /** Returns the problems and warnings, grouped by their fix, and one line for what was not checked. */
-export function briefLines({ problems, warnings, unchecked }: Brief, { calls, paint }: Style): string[] {
+export function briefLines({ problems, warnings, unchecked }: Brief, { paint }: Style): string[] {
   const all = [problems, warnings].flatMap((some) => [...groupBy(some, ({ hint }) => hint).values()].flat())
   const lines = all.slice(0, MAX_SHOWN).flatMap((one, index, shown) => {
-    const [message, ...hints] = textsOf(one, index, shown).map((text) => calls(text))
+    const [message, ...hints] = textsOf(one, index, shown)
     const mark = one.state === 'problem' ? paint.bad('x') : paint.warn('!')
     return [`${mark} ${message}`, ...hints.map((hint) => `  ${hint}`)]
   })
   if (all.length > MAX_SHOWN) lines.push(`and ${all.length - MAX_SHOWN} more: pass --verbose`)
-  return [...lines, paint.dim(calls(`not checked: ${visible(unchecked)}`))]
+  return [...lines, paint.dim(`not checked: ${visible(unchecked)}`)]
 }
 
 /** Returns the table of --verbose. */
@@ -54,7 +54,7 @@ function sectionLines({ name, title = name, state, summary, findings }: Titled, 
   const { good, bad, warn, dim } = style.paint
   const mark = { ok: good, problem: bad, 'not-checked': warn, note: dim }[state](MARKS[state])
   const head = `${mark}  ${`${title.charAt(0).toUpperCase()}${title.slice(1)}`.padEnd(INDENT.length - 4)}`
-  return texts.flatMap((text) => wrap(style.calls(text))).map((line, index) => (index === 0 ? head : INDENT) + line)
+  return texts.flatMap(wrap).map((line, index) => (index === 0 ? head : INDENT) + line)
 }
 
 /**

@@ -1,10 +1,11 @@
 /** Selects what `plenum status` shows without --verbose. Pure. */
 import { abridged } from '../../../base/text/plural.ts'
 import type { CheckName, Outcomes } from '../../../core/health/checks.ts'
-import { ASK_AGAIN } from '../../../core/health/last-probe.ts'
+import { askAgain } from '../../../core/health/last-probe.ts'
 import type { Finding } from '../../../core/health/outcome.ts'
 import { NOT_ASKED } from '../../../hub/formats/check-result.ts'
 import { datedMessage } from './sections.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface Brief {
   readonly problems: readonly Finding[]
@@ -27,7 +28,7 @@ export function briefOf(outcomes: Outcomes, skipped: string | undefined, now: nu
   const shown = distinct.map((one) => ({
     ...one,
     message: datedMessage(one, now),
-    hint: one.hint?.replace(`\n${ASK_AGAIN}`, '') ?? null,
+    hint: one.hint?.replace(`\n${askAgain()}`, '') ?? null,
   }))
   const gaps = new Set([...(outcomes.get('airflow')?.findings ?? []), ...all].flatMap(gapOf))
   gaps.add(skipped === undefined ? 'whether connections work' : `the rest (${skipped})`)
@@ -39,7 +40,7 @@ export function briefOf(outcomes: Outcomes, skipped: string | undefined, now: nu
 }
 
 function gapOf({ state, message, hint, gap }: Finding): string | [] {
-  if (hint?.endsWith(ASK_AGAIN)) return 'Airflow since the last `plenum verify`'
+  if (hint?.endsWith(askAgain())) return `Airflow since the last ${plenum('verify')}`
   if (gap !== undefined || state !== 'not-checked') return gap ?? []
   return message.startsWith(NOT_ASKED) ? `Airflow (${message.slice(NOT_ASKED.length + 2)})` : message
 }

@@ -1,7 +1,8 @@
 /** Builds the instructions that the operator passes on to a teammate with an invite link. Pure. */
 import { isLoopback } from '../../../core/runtime/endpoint.ts'
-import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { LOCAL_VAULT } from '../../../hub/local-vault.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * Returns the steps for redeeming an invite. `page` is the address of a shared web UI, which forwards requests to
@@ -9,14 +10,14 @@ import { LOCAL_VAULT } from '../../../hub/local-vault.ts'
  */
 export function inviteSteps(hub: OpenHub, name: string, vaultAddress: string, page: string | undefined): string[] {
   const intro = `Ask ${name} to run this command in a clone of the hub's repository and paste the invite link:`
-  const login = `  ${commandLineFor('login --invite', hub)}`
-  const browser = `The link also works in a browser${page === undefined ? ' on a machine that runs `plenum ui`' : ''}.`
+  const login = `  ${commandLine('login --invite', hub.environment)}`
+  const browser = `The link also works in a browser${page === undefined ? ` on a machine that runs ${plenum('ui')}` : ''}.`
   if (hub.target.kind === 'remote') return [intro, login, browser]
   const isLocal = isLoopback(vaultAddress)
   const address = isLocal && page !== undefined ? `${new URL(page).origin}/env/${hub.environment}` : vaultAddress
   const steps = [intro, `  export VAULT_ADDR=${address}`, login, browser]
   if (!isLoopback(address)) return steps
-  const server = hub.target.kind === 'service' ? LOCAL_VAULT.service : `\`${commandLineFor('up', hub)}\``
+  const server = hub.target.kind === 'service' ? LOCAL_VAULT.service : plenum('up', hub.environment)
   const { port } = new URL(address)
   return [
     ...steps,

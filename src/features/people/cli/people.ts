@@ -18,6 +18,7 @@ import { isoMinute } from '../../../base/text/time.ts'
 import { inviteSteps } from './invite-text.ts'
 import { startDryRun } from '../../../terminal/dry-run.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 type Changed = AccessChanged & Partial<PersonChanged>
 
@@ -31,7 +32,7 @@ export async function people(options: GlobalOptions, screen: Screen): Promise<nu
   })
   for (const line of table(rows, { minWidths: ['person'.length] })) screen.print(line)
   if (holders.length + hidden.length + unchecked.length === 0)
-    screen.say('no one has access yet: grant it with `plenum people add NAME --role edit --project PROJECT`')
+    screen.say(`no one has access yet: grant it with ${plenum('people add NAME --role edit --project PROJECT')}`)
   for (const mount of hidden)
     screen.warn(
       `this token is not allowed to list the ${mount === ADMINISTRATORS.mount ? 'administrators' : 'groups'} of auth/${mount}`,
@@ -91,7 +92,7 @@ function outcomeText({ outcome }: Changed, name: string, isGroup: boolean): stri
     case 'declined':
       return 'nothing was changed'
     case 'unchanged':
-      return `${name} already has this role${isGroup ? '' : `; run \`plenum people link ${name}\` for a new invite link`}`
+      return `${name} already has this role${isGroup ? '' : `; run ${plenum(`people link ${name}`)} for a new invite link`}`
     case 'changed':
       return isGroup ? 'done; if you removed access, group members lose it immediately, even while logged in' : 'done'
   }

@@ -11,6 +11,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { CompareFlags, PromoteFlags } from './options.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function promoteCommand(ids: readonly string[], options: PromoteFlags, screen: Screen): Promise<number> {
   const { all = false } = options
@@ -40,7 +41,7 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
   for (const { address, message, hint, code } of failed) screen.fail(visible(`${address}: ${message}`), hint, code)
   if (verified.length > 0) screen.say(`${entries(verified.length)} written to ${plan.to} and verified`)
   if (status === 'done' && plan.steps.some(({ action }) => action === 'update'))
-    screen.say(`to restore an earlier value, run \`plenum restore ID VERSION -e ${plan.to}\``)
+    screen.say(`to restore an earlier value, run ${plenum('restore ID VERSION', plan.to)}`)
   if (status === 'unfinished')
     screen.fail(
       `${entries(failed.length + left)} not promoted; a partly copied entry may have an old value as its latest version`,
@@ -70,11 +71,11 @@ export async function compareCommand(words: readonly string[], options: CompareF
   const isShared = comparison.sharedSecrets.length > 0
   if (isMissing)
     screen.say(
-      'to add a missing entry, run `plenum apply -e ENV` if plenum.yaml defines its value, or `plenum promote` otherwise',
+      `to add a missing entry, run ${plenum('apply', 'ENV')} if plenum.yaml defines its value, or \`plenum promote\` otherwise`,
     )
   if (isShared)
     screen.say(
-      'to give an environment a different secret, run `plenum set NAME [FIELD] -e ENV`. If the field uses an `env` reference, first give that environment its own env_files in plenum.yaml',
+      `to give an environment a different secret, run ${plenum('set NAME [FIELD]', 'ENV')}. If the field uses an \`env\` reference, first give that environment its own env_files in plenum.yaml`,
     )
   return isMissing || isShared ? 1 : 0
 }

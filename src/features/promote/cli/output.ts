@@ -7,6 +7,7 @@ import { changeRow, type Paint, renderRows, revertsHint, revertsText, type Row }
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['tone'], counted: string])[] = [
   ['update', '~', 'warn', 'to change'],
@@ -57,7 +58,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     const scope = kept.length === 0 ? '' : ` (including ${visible(kept.join(', '))}, if you name the entry)`
     const single =
       step.kind === 'secret' && fields.length > 1
-        ? `to change only one, name its variable or use \`plenum set -e ${to}\`; otherwise `
+        ? `to change only one, name its variable or use ${plenum('set', to)}; otherwise `
         : ''
     const hint =
       action === 'conflict'

@@ -20,6 +20,7 @@ import { isoSecond } from '../../../base/text/time.ts'
 import { ENV_PREFIX } from '../../../hub/env-var-name.ts'
 import { isConfined } from '../../../hub/index.ts'
 import { NO_SCRIPT } from '../for-administrator.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
@@ -72,13 +73,13 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
 function printRevocations(revocations: readonly Revocation[], screen: Screen): number {
   screen.document({ revocations })
   if (revocations.length === 0)
-    screen.say('no active revocations; `plenum status` shows what revoked hosts and people may still have')
+    screen.say(`no active revocations; ${plenum('status')} shows what revoked hosts and people may still have`)
   for (const one of revocations) screen.print(`${visible(one.of)}  since ${isoSecond(one.at)}  ${stateOf(one)}`)
   return revocations.some(({ missingFrom }) => missingFrom !== undefined) ? 1 : 0
 }
 
 function stateOf({ safeAt, isPending, missingFrom }: Revocation): string {
-  const again = 'run `plenum revoke` again with this name'
+  const again = `run ${plenum('revoke')} again with this name`
   if (missingFrom !== undefined) return `NOT enforced: ${again}`
   return safeAt === undefined || isPending ? `not finished: ${again}` : `can be lifted after ${isoSecond(safeAt)}`
 }
@@ -130,7 +131,7 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
     return printPendingScript(
       revoked.commands,
       `${visible(of)} is NOT revoked yet: ${plural(secretIds, 'secret ID')} destroyed, but existing tokens still work, and nothing was rotated`,
-      `; then run \`plenum revoke ${visible(shellQuote(of))}\` again to rotate the secrets and get the report`,
+      `; then run ${plenum(`revoke ${visible(shellQuote(of))}`)} again to rotate the secrets and get the report`,
       screen,
     )
   if (isDrill) section('drill: nothing was changed. Without --drill, this command would:', steps)
@@ -153,7 +154,7 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
   if (readers === undefined)
     screen.warn(
       'cannot determine who read the exposed entries: no audit log is available on this machine',
-      `run this command with --drill --audit-log FILE${of.startsWith('person:') ? ', before you run `plenum people remove`' : ''}`,
+      `run this command with --drill --audit-log FILE${of.startsWith('person:') ? `, before you run ${plenum('people remove')}` : ''}`,
     )
   else
     section(
@@ -169,7 +170,7 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
   for (const what of notEnded)
     screen.fail(
       `this token is not allowed to revoke ${what}`,
-      "the operator's policy may be out of date: run `plenum apply` as the operator, then run this command again",
+      `the operator's policy may be out of date: run ${plenum('apply')} as the operator, then run this command again`,
       'revocation-denied',
     )
   for (const { message, hint } of doubts)
@@ -210,9 +211,7 @@ function printFollowUp(done: FollowedUp, isAccepted: boolean, screen: Screen): n
 }
 
 function printSection(head: string, lines: readonly string[], screen: Screen): void {
-  screen.print(
-    [head, ...(lines.length === 0 ? ['none'] : lines.map((line) => visible(screen.calls(line))))].join('\n  '),
-  )
+  screen.print([head, ...(lines.length === 0 ? ['none'] : lines.map((line) => visible(line)))].join('\n  '))
 }
 
 function printReach(reach: Revoked['reach'], screen: Screen): void {

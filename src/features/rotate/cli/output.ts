@@ -8,6 +8,7 @@ import { retireFix } from '../../../core/rotation/hints.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const LACKS = { value: 'missing from Vault', rule: 'no rule' }
 
@@ -54,7 +55,9 @@ const STATUS: Readonly<Record<Rotated['status'], string>> = {
 
 export function outcomeText(hub: OpenHub, rotated: Rotated): string {
   const next =
-    rotated.status === 'waiting' ? ['run `plenum rotate --due` later to continue', retireFix(nameOf(hub, rotated))] : []
+    rotated.status === 'waiting'
+      ? [`run ${plenum('rotate --due')} later to continue`, retireFix(nameOf(hub, rotated))]
+      : []
   return [`${titleOf(rotated)} ${STATUS[rotated.status]}`, ...rotated.notes, ...next].join('\n  ')
 }
 

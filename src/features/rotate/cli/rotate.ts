@@ -20,9 +20,10 @@ import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const SET_UP = 'run this command with the `operator` role'
-const NO_RULES = 'no entry has a rotation rule; run `plenum rotate ID` to see the rule for an entry'
+const noRules = (): string => `no entry has a rotation rule; run ${plenum('rotate ID')} to see the rule for an entry`
 
 export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
@@ -32,7 +33,7 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
   const approve: RotateOptions['approve'] = async (rotation, rule, fields) => {
     screen.say(intentText(rotation, rule, fields))
     if (rotation.stage === 'wait' && afterMs !== undefined)
-      screen.say('--after retires the old value even if it is still in use: `plenum status` shows who may have it')
+      screen.say(`--after retires the old value even if it is still in use: ${plenum('status')} shows who may have it`)
     return confirmOrFail(
       `${abandon ? 'abandon the rotation of' : 'rotate'} ${titleOf(rotation)} in ${hub.environment}`,
       options,
@@ -53,7 +54,7 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
       tested: options.tested,
     })
     if (dryRun !== undefined) return concludePreview(hub, [rotated], [], screen, dryRun)
-    screen.print(screen.calls(outcomeText(hub, rotated)))
+    screen.print(outcomeText(hub, rotated))
     screen.document(rotated)
     return rotated.status === 'declined' || rotated.status === 'needs-person' ? 1 : 0
   })
@@ -112,17 +113,16 @@ function concludePreview(
 ): number {
   const halted = rotations.filter(({ status }) => status !== 'declined')
   const skipped = checks.filter(({ reason }) => reason !== null)
-  for (const text of [...halted.map((one) => outcomeText(hub, one)), ...skipped.map(checkText)])
-    screen.say(screen.calls(text))
+  for (const text of [...halted.map((one) => outcomeText(hub, one)), ...skipped.map(checkText)]) screen.say(text)
   return dryRun.conclude({ ...details, halted, skipped })
 }
 
 async function list(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?: DryRun): Promise<number> {
   const rotations = await listRotations(hub, how)
-  if (rotations.length === 0) screen.say(NO_RULES)
+  if (rotations.length === 0) screen.say(noRules())
   else screen.print(listText(rotations))
   if (rotations.some(({ login }) => login !== null && login !== 'works'))
-    screen.say(screen.calls('run `plenum rotate --check` to test the entries and see how to fix them'))
+    screen.say(`run ${plenum('rotate --check')} to test the entries and see how to fix them`)
   for (const one of rotations.filter(({ lacks }) => lacks === 'rule'))
     screen.warn(`the rotation of ${titleOf(one)} is unfinished`, orphanFix(nameOf(hub, one)))
   if (dryRun !== undefined) return dryRun.conclude({ rotations })
@@ -133,8 +133,8 @@ async function list(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?: D
 async function check(hub: OpenHub, how: CheckOptions, screen: Screen, dryRun?: DryRun): Promise<number> {
   const checks = await checkRotations(hub, how)
   if (dryRun !== undefined) return concludePreview(hub, [], checks, screen, dryRun)
-  for (const one of checks) screen.print(screen.calls(checkText(one)))
-  if (checks.length === 0) screen.say(NO_RULES)
+  for (const one of checks) screen.print(checkText(one))
+  if (checks.length === 0) screen.say(noRules())
   screen.document(withAliases({ checks }, { checks: { fix: 'hint' } }))
   return checks.some(needsAction) ? 1 : 0
 }
@@ -151,8 +151,7 @@ async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?:
     ...done.checks.map((one) => ({ text: checkText(one), isFine: !needsAction(one) })),
   ]
   // The maintenance service takes the last report for the reason of a failure.
-  for (const { text } of reports.toSorted((a, b) => Number(b.isFine) - Number(a.isFine)))
-    screen.print(screen.calls(text))
+  for (const { text } of reports.toSorted((a, b) => Number(b.isFine) - Number(a.isFine))) screen.print(text)
   for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
   if (done.rotations.length + done.errors.length === 0) screen.say('no rotations are due')
   screen.document(withAliases(done, { checks: { fix: 'hint' } }))

@@ -8,6 +8,7 @@ import { codeOf, type ServerDsn, type Session } from '../../../airflow/db/index.
 import { type DatabaseServer, failureIn, run } from './database-server.ts'
 import type { Change, Credential } from '../../../core/rotation/record.ts'
 import { ProviderError, UnchangedError } from './rotator.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * Sets the new password and tests it.
@@ -72,7 +73,7 @@ function refusalIn(error: unknown): string | undefined {
   // Ignore MySQL's password history error, which means that an interrupted run has already set this password.
   if (codeOf(error) === 'ER_CREDENTIALS_CONTRADICT_TO_HISTORY') return undefined
   if (codeOf(error) !== 'ER_INCORRECT_CURRENT_PASSWORD') throw error
-  return "Vault contains this account's secondary password (RETAIN CURRENT PASSWORD): store the primary password with `plenum set`, and remove the secondary one with ALTER USER … DISCARD OLD PASSWORD"
+  return `Vault contains this account's secondary password (RETAIN CURRENT PASSWORD): store the primary password with ${plenum('set')}, and remove the secondary one with ALTER USER … DISCARD OLD PASSWORD`
 }
 
 /** Disables a user's password by replacing it with one that is not stored anywhere. */

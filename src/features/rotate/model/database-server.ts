@@ -13,6 +13,7 @@ import {
 import type { Dialect } from './dialect.ts'
 import { BlockedError, ProviderError, RejectedError } from './rotator.ts'
 import type { Credential } from '../../../core/rotation/record.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * The maximum number of attempts to get a fresh server connection. A pooler such as PgBouncer hands out its idle
@@ -108,7 +109,7 @@ export async function run<T>(
     if (cause.failure === 'login') throw new RejectedError(message, { cause })
     if (cause.failure === 'locked') throw new BlockedError(message, cause.hint ?? '', { cause })
     if (cause.failure === 'expired')
-      throw new BlockedError(message, 'set a new password in the database, store it with `plenum set`', { cause })
+      throw new BlockedError(message, `set a new password in the database, store it with ${plenum('set')}`, { cause })
     if (cause.failure === 'host' && !dsn.endpoints[0].path.includes('.'))
       throw new ProviderError(`${cause.message}. ${INNER_HOST}`, { cause })
     const isDenied = cause.failure === 'permission'

@@ -9,13 +9,14 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { SealStatus } from '../../../vault/index.ts'
 import { installServer, planServer, type ServerPlan } from '../../cluster/index.ts'
 import type { InstallFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function install(flags: InstallFlags, screen: Screen): Promise<number> {
   const { from } = flags
   if (from === '-' && screen.io.stdin.isTTY === true)
     throw usageError(
       '--from - needs a bundle on stdin',
-      'pipe the output of `plenum cluster export NODE` to this command',
+      `pipe the output of ${plenum('cluster export NODE')} to this command`,
     )
   const bundle =
     from === undefined ? undefined : await interruptible((signal) => readValueFile(from, screen.io, signal))
@@ -38,9 +39,9 @@ function nextStep({ server, address }: ServerPlan, { initialized, sealed, type }
   if (!sealed) return 'the server is unsealed'
   if (initialized)
     return type === 'shamir'
-      ? 'the server is sealed; unless it unseals itself, run `plenum cluster unseal` in your hub'
+      ? `the server is sealed; unless it unseals itself, run ${plenum('cluster unseal')} in your hub`
       : `the server has not unsealed itself; see \`journalctl -u ${server}\``
   if (server !== 'plenum')
-    return 'the node is empty. Install any other nodes, and run `plenum cluster init` in your hub; to recover lost data, run `plenum backup restore` instead'
-  return `the server is empty. Copy ${SINGLE_SERVER.ca} to your hub, add this environment to plenum.yaml, and run \`plenum cluster init\` (for a lost server, \`plenum backup restore\` instead):\n  vault: { address: "${address}", ca_cert: ca.pem }`
+    return `the node is empty. Install any other nodes, and run ${plenum('cluster init')} in your hub; to recover lost data, run ${plenum('backup restore')} instead`
+  return `the server is empty. Copy ${SINGLE_SERVER.ca} to your hub, add this environment to plenum.yaml, and run ${plenum('cluster init')} (for a lost server, ${plenum('backup restore')} instead):\n  vault: { address: "${address}", ca_cert: ca.pem }`
 }

@@ -8,6 +8,7 @@ import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
 import type { StatusFlags } from './options.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Returns exit status 1 if sync is failing or if any entries need attention. */
 export async function syncStatus({ listen }: StatusFlags, screen: Screen): Promise<number> {
@@ -18,7 +19,7 @@ export async function syncStatus({ listen }: StatusFlags, screen: Screen): Promi
   const health = await fetchSyncHealth(url)
   if (health === undefined) {
     throw new CommandError('sync-not-running', `no running plenum sync found at ${url}`, {
-      hint: 'start it with `plenum sync`, or pass --listen HOST:PORT if it listens on another address',
+      hint: `start it with ${plenum('sync')}, or pass --listen HOST:PORT if it listens on another address`,
     })
   }
   screen.print(healthText(health))

@@ -8,6 +8,7 @@ import { deletedLine } from './output.ts'
 import type { UndeleteFlags } from './options.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function undelete(pass: string, options: UndeleteFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -46,7 +47,7 @@ async function confirmUndelete(
   for (const { address, version } of objects) screen.print(deletedLine(address, version, screen.paint))
   for (const pass of passes.filter((one) => !chosen.includes(one))) {
     screen.say(
-      `skipping ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (to restore, run \`plenum sync undelete ${passName(pass)}\`)`,
+      `skipping ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (to restore, run ${plenum(`sync undelete ${passName(pass)}`)})`,
     )
   }
   if (objects.length === 0) {

@@ -16,6 +16,7 @@ import { listenForStatus } from '../../../terminal/status-listener.ts'
 import { CONFLICT_HINT, countText, eventJson, objectLine, seconds } from './output.ts'
 import type { SyncFlags } from './options.ts'
 import { printableJson } from '../../../base/text/printable.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function sync(options: SyncFlags, screen: Screen): Promise<number> {
   if (options.printTrigger === true) return printTrigger(screen)
@@ -23,7 +24,7 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
   if (options.undelete !== undefined)
     return (await import('./sync-undelete.ts')).undelete(options.undelete, options, screen)
   try {
-    if (options.since !== undefined) throw usageError('--since applies only to `plenum sync undelete`')
+    if (options.since !== undefined) throw usageError(`--since applies only to ${plenum('sync undelete')}`)
     const hub = openHub(options, screen, 'unchecked')
     if (options.schedule !== undefined) {
       const port = options.listen === 'none' ? undefined : options.listen.port
@@ -47,9 +48,8 @@ export async function sync(options: SyncFlags, screen: Screen): Promise<number> 
     // Print the error as a single line of JSON like every other event, because consumers parse the output line by line.
     const { problems, status } = describeFailure(error)
     for (const { code, message, hint } of problems) screen.fail(message, hint, code)
-    const errors = problems.map((problem) => ({ ...problem, hint: problem.hint && screen.calls(problem.hint) }))
     screen.io.stdout.write(
-      `${printableJson(JSON.stringify({ at: new Date().toISOString(), event: 'failed', errors, formatVersion: FORMAT_VERSION }))}\n`,
+      `${printableJson(JSON.stringify({ at: new Date().toISOString(), event: 'failed', errors: problems, formatVersion: FORMAT_VERSION }))}\n`,
     )
     return status
   }

@@ -25,6 +25,7 @@ import { heldChanges } from './record.ts'
 import type { AirflowContent, RowDigests } from './tables.ts'
 import { isOutage } from './outage.ts'
 import type { VaultObject } from './vault-object.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface SyncSides {
   /** The display name of Airflow's database. */
@@ -303,7 +304,7 @@ export class Passes {
       return {
         kind: 'failed',
         code: 'sync-copy-changed',
-        text: `${left.join(', ')} changed outside Plenum: run \`plenum plan\` for details`,
+        text: `${left.join(', ')} changed outside Plenum: run ${plenum('plan')} for details`,
       }
     } catch (error) {
       return this.#failed(subject.address, digest, error)

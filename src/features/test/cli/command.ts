@@ -11,6 +11,7 @@ import { exitStatusOf } from '../model/result.ts'
 import { testConnections } from '../test-connections.ts'
 import type { TestFlags } from './options.ts'
 import { resultsText } from './output.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const MAX_TIMEOUT_MS = 3_600_000
 
@@ -19,7 +20,7 @@ export async function test(options: TestFlags, screen: Screen, given: readonly s
   if (given.length === 0 && !all && project === undefined)
     throw usageError(
       'no connection specified',
-      'pass a connection ID, --all or --project <name>; run `plenum list` to see the IDs',
+      `pass a connection ID, --all or --project <name>; run ${plenum('list')} to see the IDs`,
     )
   if (given.length > 0 && all)
     throw usageError('--all cannot be combined with connection IDs', 'pass either --all or connection IDs')
@@ -58,7 +59,7 @@ export async function test(options: TestFlags, screen: Screen, given: readonly s
   const status = exitStatusOf(tested.results, allowUnverified)
   const isChecked = passes(tested.checks, options.strict)
   if (tested.results.length === 0) screen.sayAlways(`no connections to test in ${hub.environment}`)
-  else screen.print(screen.calls(resultsText(tested, screen.paint)))
+  else screen.print(resultsText(tested, screen.paint))
   if (status === 1 && tested.results.length > 0 && exitStatusOf(tested.results, true) !== 1)
     screen.say(
       'no test failed, but some connections could not be verified; pass --allow-unverified to treat this as success',

@@ -3,9 +3,10 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { THIS_MACHINE } from '../../../hub/formats/check-result.ts'
-import { SHOW_ERROR } from '../model/hooks.ts'
+import { showError } from '../model/hooks.ts'
 import type { ConnectionTest, TestStatus, TestStep } from '../model/result.ts'
 import type { TestedConnections } from '../test-connections.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 const STATUSES: Readonly<Record<TestStatus, string>> = {
   ok: 'ok',
@@ -20,10 +21,10 @@ export function resultsText({ airflow, results, checks }: TestedConnections, pai
   const rows = results.flatMap((result) => {
     const { status, id, step, message, hint, note, differs, error } = result
     const color = status === 'ok' ? paint.good : status === 'failed' ? paint.bad : paint.warn
-    const advice = error !== undefined && hint === SHOW_ERROR ? null : hint
+    const advice = error !== undefined && hint === showError() ? null : hint
     const details = [methodText(result, airflow?.version), note, advice].flatMap((text) => text?.split('\n') ?? [])
     const fields = differs.map(visible).join(', ')
-    const difference = `tested the values in Vault, which differ from plenum.yaml (${fields}): see \`plenum plan\``
+    const difference = `tested the values in Vault, which differ from plenum.yaml (${fields}): see ${plenum('plan')}`
     return [
       [color(STATUSES[status]), visible(id), step === null ? message : `${STEPS[step] ?? step}: ${message}`],
       ...(error === undefined ? [] : [['', '', `error: ${visible(error.reveal())}`]]),

@@ -20,6 +20,7 @@ import {
   withheldVerdict,
 } from './secrets.ts'
 import { fieldOf, hasSecret, type Subject } from './subject.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * The hook classes whose `test_connection` method is skipped, with the reason for each. Subclasses that inherit the
@@ -277,21 +278,21 @@ export function interpretHookResult(subject: Subject, answer: HookResult): TestO
       const known = failureOf(answer)
       if (known === 'no-driver' && call !== undefined) return by(stoppedVerdict(subject, 'no-code'), call)
       if (known === 'no-driver') return `the driver for ${answer.hook} is not installed`
-      return by(known ?? portFailure(answer) ?? UNKNOWN_FAILURE, answer.hook)
+      return by(known ?? portFailure(answer) ?? unknownFailure(), answer.hook)
     }
   }
 }
 
 const HOOK_TIMEOUT = failed('hook', 'timed out', 'increase --timeout to wait longer')
 
-export const SHOW_ERROR: string = 'to see the error, run `plenum test` with --show-error'
+export const showError = (): string => `to see the error, run ${plenum('test')} with --show-error`
 
-const UNKNOWN_FAILURE = failed('hook', "the hook's test failed", SHOW_ERROR)
+const unknownFailure = (): Verdict => failed('hook', "the hook's test failed", showError())
 
 function rejectedRequest(status: number): Verdict {
   return isDenied(status)
     ? failed('login', `the server rejected the credentials (HTTP ${status})`)
-    : failed('request', `the server responded with HTTP ${status}`, SHOW_ERROR)
+    : failed('request', `the server responded with HTTP ${status}`, showError())
 }
 
 function stoppedVerdict(subject: Subject, cause: StopCause): Verdict {

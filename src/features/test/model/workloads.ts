@@ -22,6 +22,7 @@ import {
   type Verdict,
 } from './result.ts'
 import type { Subject } from './subject.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export function mayRunTasks({ component }: Workload): boolean {
   return component === 'worker' || component === 'all' || component === 'scheduler'
@@ -63,7 +64,7 @@ export function checkLookup(
   expected: LookupResult['digests'],
   backend: BackendInfo,
 ): Verdict | undefined {
-  const trace = 'run `plenum why ID` to trace the lookup'
+  const trace = `run ${plenum('why ID')} to trace the lookup`
   if (source === 'vault') {
     const fields = differingFields(expected, digests).join(', ')
     return fields === ''
@@ -72,7 +73,7 @@ export function checkLookup(
   }
   const cause = failure
     ? explainFailure(failure, backend.kwargsFrom)
-    : causesOf(backend, 'the settings that `plenum airflow config` prints')[0]
+    : causesOf(backend, `the settings that ${plenum('airflow config')} prints`)[0]
   return cause
     ? failed('lookup', `${EFFECTS[source]}: ${cause.text}`, cause.hint)
     : failed('lookup', EFFECTS[source], trace)

@@ -14,6 +14,7 @@ import type { UiFlags } from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 import { usesService } from '../../../core/runtime/with-vault.ts'
 import { servingEndpoint } from '../../../core/runtime/local-vault.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(flags, screen, 'unchecked')
@@ -90,7 +91,7 @@ async function open(
   screen.document(withAliases(document, { page: 'url' }))
   if (link !== undefined) return screen.print(link)
   if (flags.url !== undefined)
-    return screen.say('Each user signs in with their own account. Run `plenum people` to list the accounts.')
+    return screen.say(`Each user signs in with their own account. Run ${plenum('people')} to list the accounts.`)
   const target = handOver === undefined ? fallback : pathToFileURL(handOver.file).href
   const isOpen = flags.open && flags.printLink !== true && (await openBrowser(target, screen.io.env))
   if (handOver === undefined)
@@ -99,5 +100,5 @@ async function open(
   screen.say(
     isOpen ? `Opened your browser, signed in to ${names}.` : `To sign in to ${names}, open ${target} within a minute.`,
   )
-  screen.say('If your browser cannot open local files, run `plenum ui --print-link`.')
+  screen.say(`If your browser cannot open local files, run ${plenum('ui --print-link')}.`)
 }

@@ -12,6 +12,7 @@ import type { Entries, Entry } from './entry.ts'
 import { readEnvLines } from './env-lines.ts'
 import { formatOf } from './format.ts'
 import { pythonPlain } from './python-plain.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Parses a file into entries. If the file is not an export, adds findings and returns undefined. */
 export function readEntries(file: TextFile, findings: Finding[]): Entries | undefined {
@@ -42,7 +43,7 @@ function envEntries(file: TextFile, decoded: DecodedText, findings: Finding[]): 
   const entries = readEnvLines(file, decoded, own)
   if (entries.some(({ id }) => /^(?:export\s+)?AIRFLOW_(?:_|CONN_|VAR_)/.test(id))) {
     const message = 'the file is not an Airflow export: it contains environment variables'
-    findings.push(notAnExport(file.shown, message, 'use `plenum import env-file` instead'))
+    findings.push(notAnExport(file.shown, message, `use ${plenum('import env-file')} instead`))
     return undefined
   }
   findings.push(...own)

@@ -17,6 +17,7 @@ import { emptyVariableFinding, mergeTraces, NO_TRACE, type Trace, withTrace } fr
 import { dialectNotes, differsInSystemd } from './dialects.ts'
 import { sopsDifference } from './sops-dotenv.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface EnvFileOptions {
   /** The process environment, where `${NAME}` is looked up. */
@@ -59,7 +60,7 @@ function readFile(file: TextFile, env: EnvSource): FileContent {
     }
     const written = lines.slice(line - 1, lastLine).join('\n')
     if (file.path?.startsWith('/etc/') && differsInSystemd(written)) {
-      const hint = 'write the value in single quotes, without a comment, or store it with `plenum set`'
+      const hint = `write the value in single quotes, without a comment, or store it with ${plenum('set')}`
       findings.push({ ...badLine(file, line, name, 'not imported, because systemd may read another value'), hint })
       continue
     }

@@ -5,6 +5,7 @@
  */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Origin } from '../found.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 export interface SopsDifference {
   /**
@@ -30,15 +31,15 @@ export function sopsDifference(
   const text = line.slice(name.length + 1).replaceAll(String.raw`\n`, '\n')
   if (text === inDotenv.reveal()) return undefined
   const warning = { severity: 'warning', code: 'import-sops', where, id: name } as const
-  if (/^["']/.test(text)) return { value: undefined, finding: { ...warning, ...QUOTED } }
-  return { value: sensitive(text), finding: { ...warning, ...UNQUOTED } }
+  if (/^["']/.test(text)) return { value: undefined, finding: { ...warning, ...quoted() } }
+  return { value: sensitive(text), finding: { ...warning, ...unquoted() } }
 }
 
-const QUOTED = {
+const quoted = () => ({
   text: 'the surrounding quotes were removed, as a .env parser would do; `sops exec-env` would keep them',
-  hint: 'if the quotes are part of the value, fix the value with `plenum set`',
-}
-const UNQUOTED = {
+  hint: `if the quotes are part of the value, fix the value with ${plenum('set')}`,
+})
+const unquoted = () => ({
   text: 'the value contains " #", \\n, ${…} or spaces, which `sops exec-env` and .env parsers handle differently; Plenum uses the rules of `sops exec-env`',
-  hint: 'if Airflow uses a decrypted .env file, import that file instead: `sops decrypt FILE | plenum import env-file - --yes`',
-}
+  hint: `if Airflow uses a decrypted .env file, import that file instead: \`sops decrypt FILE | ${commandLine('import env-file - --yes')}\``,
+})

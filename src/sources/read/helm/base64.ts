@@ -2,6 +2,7 @@
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Note } from '../found.ts'
 import { decodeExactly } from '../../../base/text/decode.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export type Decoded =
   | { readonly kind: 'text'; readonly value: Sensitive<string>; readonly notes: readonly Note[] }
@@ -22,7 +23,7 @@ export function base64Text(written: string): Decoded {
   }
   const clear = decodeExactly(Buffer.from(text, 'base64'))
   if (clear === undefined) {
-    const hint = 'Vault stores only text: skip the entry with --except, or store it as base64 with `plenum add`'
+    const hint = `Vault stores only text: skip the entry with --except, or store it as base64 with ${plenum('add')}`
     return { kind: 'refused', text: 'the value is binary, so it is not imported', hint }
   }
   return { kind: 'text', value: sensitive(clear), notes: clear.endsWith('\n') ? [LINE_BREAK] : [] }

@@ -17,6 +17,7 @@ import type {
 import { type LocatedNode } from './merge.ts'
 import { formatYamlLocation } from '../yaml-file.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export interface Decision {
   readonly given: ChartVariable
@@ -131,7 +132,7 @@ function referenceFinding(placed: LocatedNode, id: string | undefined, text: str
     where: formatYamlLocation(placed),
     id,
     text,
-    hint: 'include the Secret in the import: `kubectl get secret NAME -o yaml | plenum import helm FILE -`',
+    hint: `include the Secret in the import: \`kubectl get secret NAME -o yaml | ${commandLine('import helm FILE -')}\``,
   }
 }
 

@@ -1,6 +1,7 @@
 /** Detects placeholders that are specific to chart values and are replaced during deployment. */
-import { ARGO_PLACEHOLDER, type StandIn } from '../../../airflow/detect/index.ts'
+import { argoPlaceholder, type StandIn } from '../../../airflow/detect/index.ts'
 import type { TextFile } from '../text-files.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /**
  * Checks whether any file has the Argo CD Vault plugin's path annotation. With that annotation, the plugin treats
@@ -11,18 +12,18 @@ export function hasArgoPath(files: readonly TextFile[]): boolean {
 }
 
 export function shortArgoPlaceholder(text: string): StandIn | undefined {
-  return /<[\w.-]{1,200}(?: ?\|[^<>]{1,200})?>/.test(text) ? ARGO_PLACEHOLDER : undefined
+  return /<[\w.-]{1,200}(?: ?\|[^<>]{1,200})?>/.test(text) ? argoPlaceholder() : undefined
 }
 
-const KUBERNETES_REFERENCE: StandIn = {
+const referenceStandIn = (): StandIn => ({
   what: 'a Kubernetes $(NAME) reference',
-  hint: 'store the complete value with `plenum add`',
-}
+  hint: `store the complete value with ${plenum('add')}`,
+})
 
 /**
  * Detects a `$(NAME)` reference in an `env` value, which Kubernetes replaces with another variable of the container.
  * `$$` escapes the reference.
  */
 export function kubernetesReference(text: string): StandIn | undefined {
-  return /\$\([A-Z_][A-Z\d_]*\)/.test(text.replaceAll('$$', '')) ? KUBERNETES_REFERENCE : undefined
+  return /\$\([A-Z_][A-Z\d_]*\)/.test(text.replaceAll('$$', '')) ? referenceStandIn() : undefined
 }

@@ -16,6 +16,7 @@ import { isBroken, formatYamlLocation, type YamlLocation } from '../yaml-file.ts
 import { isNothing, type MergedMap } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
 import type { ScalarText } from '../go-scalar.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Returns the connections and variables that the lists define. `airflow` is the mapping under the `airflow` key. */
 export function listedEntries(airflow: MergedMap, findings: Finding[]): FoundEntry[] {
@@ -89,7 +90,7 @@ function readEntry(
     return refuse(`the item has no ${list.needed}, which the chart requires`, 'add the missing field', id)
   if ([...fields.values()].some(({ text }) => namesIn(text).some((name) => templates.has(name)))) {
     const text = `the value in this file is incomplete: airflow.${list.name}Templates fills in part of it from Kubernetes`
-    const hint = 'run `plenum import airflow-db` to import the complete value that the chart wrote to the database'
+    const hint = `run ${plenum('import airflow-db')} to import the complete value that the chart wrote to the database`
     return { severity: 'error', code: 'import-helm-reference', where, id, text, hint }
   }
   const origin: Origin = { source: 'helm', where, place: { kind: 'file', file: spot.file.path } }

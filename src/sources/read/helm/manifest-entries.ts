@@ -15,6 +15,7 @@ import { decide, type Decision, keyOf } from './decide.ts'
 import { CHART_KEY } from './key-users.ts'
 import { type KeyHolder, type Label, labelOf, type Manifests } from './manifests.ts'
 import { type LocatedNode, textBelow } from './merge.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 export interface ManifestEntries {
   readonly decisions: readonly Decision[]
@@ -104,7 +105,7 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
   const key = keysOf(holder).find(({ name }) => name === 'value')
   if (key?.value.kind !== 'text') {
     const text = 'the Secret has an Airflow label but no `value` key'
-    const hint = 'rename the key to `value`, or store the value with `plenum add`'
+    const hint = `rename the key to \`value\`, or store the value with ${plenum('add')}`
     const missing = { severity: 'error', code: 'import-helm-shape', where: placeOf(holder.object), text, hint } as const
     findings.push({ ...(key?.value.kind === 'unreadable' ? key.value.finding : missing), id })
     return []
@@ -148,6 +149,6 @@ function sealedFinding(object: LocatedNode): Finding {
     where: placeOf(object),
     id: undefined,
     text: `cannot read values from the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))}; they are available only in the Secret that this resource creates in the cluster`,
-    hint: 'import the Secret instead: `kubectl get secret NAME -o yaml | plenum import helm -`',
+    hint: `import the Secret instead: \`kubectl get secret NAME -o yaml | ${commandLine('import helm -')}\``,
   }
 }

@@ -10,6 +10,7 @@ import type { YamlItem, YamlNode, YamlScalar } from '../located-tree.ts'
 import { readLocatedYaml } from '../located-yaml.ts'
 import { type LocatedNode } from './merge.ts'
 import { formatYamlLocation } from '../yaml-file.ts'
+import { commandLine } from '../../../base/findings/command-line.ts'
 
 export function containsTemplate(text: string): boolean {
   return text.includes('{{')
@@ -22,7 +23,7 @@ export function templateFinding(where: string, id: string | undefined, text: str
     where,
     id,
     text,
-    hint: 'Plenum does not render templates; import the rendered chart with `helm template … | plenum import helm -`',
+    hint: `Plenum does not render templates; import the rendered chart with \`helm template … | ${commandLine('import helm -')}\``,
   }
 }
 

@@ -18,6 +18,7 @@ import { addressOf } from '../../../../sources/read/collisions.ts'
 import type { FoundEntry, ImportedEntry } from '../../../../sources/read/index.ts'
 import { matches, matchesText } from '../../../../sources/read/patterns.ts'
 import { imported } from '../../clone/model/given-values.ts'
+import { plenum } from '../../../../base/findings/command-line.ts'
 
 export interface LeftValue {
   readonly name: ValueName
@@ -134,7 +135,7 @@ const UNREADABLE: Outcome = { why: 'its value is not a valid entry' }
 function intoDeclared({ data }: CurrentValue, { entry, field }: Target): Outcome {
   if (data === undefined) return UNREADABLE
   if (field !== undefined && entry.kind === 'connection')
-    return { why: `it is the ${field} of connection ${entry.id}, which \`plenum set\` changes` }
+    return { why: `it is the ${field} of connection ${entry.id}, which ${plenum('set')} changes` }
   const key = entry.kind === 'secret' && field !== undefined ? splitFieldPath(field).join() : undefined
   const own = key === undefined ? data : sensitive({ [key]: data.reveal()['value'] ?? '' })
   const [supplied] = [...(entry.external ? [] : flattenData(entry.kind, own))].filter(([name, value]) => {
@@ -156,7 +157,7 @@ function staysInPlace({ kind, id, source, data }: CurrentValue, hub: Hub, uses: 
 }
 
 function asNewEntry({ kind, id, data, where }: CurrentValue): Outcome {
-  if (kind !== 'connection' && kind !== 'variable') return { why: '`plenum import backend` declares and copies it' }
+  if (kind !== 'connection' && kind !== 'variable') return { why: `${plenum('import backend')} declares and copies it` }
   if (data === undefined) return UNREADABLE
   const origin = { source: 'airflow-db', where, place: { kind: 'backend', option: undefined } } as const
   return { found: { kind, id, data, origin, description: undefined, team: undefined, notes: [] } }

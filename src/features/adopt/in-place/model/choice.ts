@@ -9,6 +9,7 @@ import { type Hub, keepsOwnLogin, setValue, type VaultTarget, writtenAt } from '
 import { withBlock } from '../../model/chart/chart-logins.ts'
 import { textOf } from '../../model/compose.ts'
 import { type AirflowFolders, commonFolders, describeFolders, notInPlace, type OwnBackend } from './own-backend.ts'
+import { commandLine } from '../../../../base/findings/command-line.ts'
 
 export interface InPlace {
   /** Undefined if the files do not show Airflow's kwargs. The folders in plenum.yaml then count. */
@@ -81,7 +82,7 @@ function isSameAddress(address: string | undefined, url: string): boolean {
 
 /** The command has no address from the project's files, because an administrator's token goes there. */
 function readsVault(environment: string): CommandError {
-  const command = `plenum adopt -e ${environment === 'dev' ? 'prod' : environment} --vault-address URL`
+  const command = commandLine('adopt --vault-address URL', environment === 'dev' ? 'prod' : environment)
   return new CommandError('adopt-reads-vault', 'Airflow already reads a Vault, so nothing was changed', {
     hint: `to keep the entries in that Vault, set VAULT_TOKEN to an administrator's token and run \`${command}\`. To move them to another Vault, see docs/reference/import-sources.md#vault`,
   })

@@ -19,7 +19,7 @@ import {
 } from '../../model/provider.ts'
 import { type Install, pythonsOf, valuesOf } from './python-installs.ts'
 import { projectRequirements } from './python-project.ts'
-import { NotWirable, RERUN_ADOPT } from '../../model/step.ts'
+import { NotWirable, rerunAdopt, type Suggested } from '../../model/step.ts'
 
 /** A service's container image. Paths are relative to the project. */
 export interface Image {
@@ -78,7 +78,7 @@ export function hasProvider(draft: Draft, image: Image, exists: ProviderOptions[
 export function provideImage(draft: Draft, image: Image, options: ProviderOptions): void {
   const { service, dockerfile } = image
   const { version, requirements, isLacking, exists, check } = options
-  const refuse = (problem: string, ...commands: string[]): never => {
+  const refuse = (problem: string, ...commands: Suggested[]): never => {
     throw new NotWirable(
       `${problem}. Airflow cannot start with the Vault backend unless this provider is installed`,
       commands,
@@ -92,7 +92,7 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
       refuse(
         `service ${service} lacks ${PROVIDER}, although its files include it. Rebuild or pull the image`,
         check,
-        RERUN_ADOPT,
+        rerunAdopt(),
       )
   }
   for (const { name, installs, base } of pythons.filter((one) => !isProvided(one))) {
@@ -112,7 +112,7 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
         ...(managed.tool === 'pip'
           ? []
           : [addCommand(managed.tool, posix.dirname(managed.project), PROVIDER + pinOf(version))]),
-        RERUN_ADOPT,
+        rerunAdopt(),
       )
     // `base` is empty if the service's Dockerfile is missing. That problem is reported separately.
     else if (base === '' && isLacking !== true) requireProvider(draft, requirements, version)
@@ -120,7 +120,7 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
       refuse(
         `cannot confirm that ${name === '' ? '' : `the virtualenv ${name} in `}the image of ${service.includes(' ') ? service : `service ${service}`} includes ${PROVIDER}. Install it there, then specify its version`,
         ...(name === '' ? [check] : []),
-        `${RERUN_ADOPT} --provider VERSION`,
+        rerunAdopt('--provider VERSION'),
       )
   }
 }

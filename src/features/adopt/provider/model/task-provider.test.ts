@@ -2,9 +2,9 @@ import { expect, it } from 'vitest'
 import { readDagCode } from '../../../../sources/dags/index.ts'
 import { type Files, outcomeOf } from '../../model/draft.helper.ts'
 import { PROVIDER } from '../../model/provider.ts'
-import { RERUN_ADOPT } from '../../model/step.ts'
 import { provideTasks } from './task-provider.ts'
 
+const RERUN_ADOPT = 'plenum adopt --allow-dirty'
 async function provided(text: string, others: Files = {}, editsCode = true): Promise<Files | string> {
   const files = { 'dags/a.py': text, ...others }
   const { taskPythons } = await readDagCode(Object.entries(files).map(([path, code]) => ({ path, text: code })))

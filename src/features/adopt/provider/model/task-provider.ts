@@ -7,7 +7,7 @@ import type { TaskPython } from '../../../../sources/dags/index.ts'
 import { splice } from '../../../../base/text/edit.ts'
 import type { Draft } from '../../model/draft.ts'
 import { bringsAirflow, isProvider, PROVIDER, requirementsIn, requireProvider } from '../../model/provider.ts'
-import { NotWirable, RERUN_ADOPT } from '../../model/step.ts'
+import { NotWirable, rerunAdopt } from '../../model/step.ts'
 
 export interface TaskOptions {
   /** The paths of the project's files. */
@@ -35,7 +35,7 @@ export function provideTasks(draft: Draft, tasks: readonly TaskPython[], { paths
     else if (kind === 'isolated')
       throw new NotWirable(
         `the task at ${where} has its own virtualenv, which ${hasAirflow ? 'has' : 'may have'} Airflow and would inherit the Vault backend. Add "${PROVIDER}" to its requirements. If it looks up no connections or variables, you can pass env_vars={"AIRFLOW__SECRETS__BACKEND": ""} instead`,
-        [RERUN_ADOPT],
+        [rerunAdopt()],
       )
     else
       draft.remarks.push({

@@ -7,6 +7,7 @@ import { BACKEND, PLENUM_BACKEND } from '../../../../airflow/settings.ts'
 import { configHint, soleService } from '../managed.ts'
 import { isSample } from '../places.ts'
 import type { Rule } from '../rule.ts'
+import { commandLine, plenum } from '../../../../base/findings/command-line.ts'
 
 const SUPPRESS_HINT =
   'To suppress this finding, add `# plenum: ignore airflow-does-not-read-vault -- started with plenum run` as the first line of plenum.yaml'
@@ -37,8 +38,10 @@ export const airflowDoesNotReadVault: Rule = {
       level: isStartedHere ? undefined : 'note',
       text: isStartedHere
         ? 'Airflow does not read Vault yet: no file configures a secrets backend'
-        : 'Airflow reads Vault only if you start it with `plenum run` or configure its secrets backend outside this folder',
-      hint: hasAirflowImage ? undefined : `start Airflow with \`plenum run -- airflow standalone\`. ${SUPPRESS_HINT}`,
+        : `Airflow reads Vault only if you start it with ${plenum('run')} or configure its secrets backend outside this folder`,
+      hint: hasAirflowImage
+        ? undefined
+        : `start Airflow with \`${commandLine('run')} -- airflow standalone\`. ${SUPPRESS_HINT}`,
     }
   },
 }

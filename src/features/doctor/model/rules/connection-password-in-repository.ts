@@ -9,6 +9,7 @@ import { inRepository, noteInDevelopment, noteInSample } from '../places.ts'
 import type { Level, Rule } from '../rule.ts'
 import { isLiteral, isLocalOrClusterHost, loginOf, withDefaults } from '../values.ts'
 import { jsonObjectOf } from '../../../../airflow/index.ts'
+import { plenum } from '../../../../base/findings/command-line.ts'
 
 export const connectionPasswordInRepository: Rule = {
   code: 'connection-password-in-repository',
@@ -30,7 +31,7 @@ export const connectionPasswordInRepository: Rule = {
           id: name,
           text: `${name} contains a plaintext password`,
           level: repeatsLogin ? 'note' : levelOf(password, host, at),
-          hint: source === 'helm' ? HINTS[isOwn ? 'cluster' : 'vault'] : undefined,
+          hint: source === 'helm' ? hints()[isOwn ? 'cluster' : 'vault'] : undefined,
         }
     }
     for (const { id, text, at, host = '', belongsIn, holder } of passwordsOf(facts)) {
@@ -46,7 +47,7 @@ export const connectionPasswordInRepository: Rule = {
         id,
         text: `${holder === undefined ? id : `key ${id} of ${holder}`} contains ${isDefault ? 'a default password' : 'a plaintext password'}`,
         level: isDefault ? 'note' : levelOf(text, host, at),
-        hint: belongsIn && HINTS[belongsIn],
+        hint: belongsIn && hints()[belongsIn],
       }
     }
   },
@@ -83,13 +84,13 @@ function secretsUnder(value: unknown): string[] {
   )
 }
 
-const HINTS = {
-  code: 'rotate the secret, store it as a connection or variable with `plenum add`, and read it through Airflow',
+const hints = () => ({
+  code: `rotate the secret, store it as a connection or variable with ${plenum('add')}, and read it through Airflow`,
   option: 'rotate the secret, then set the option from an environment variable or an uncommitted file',
   cluster:
     'rotate the secret; then either store it in a Kubernetes Secret outside the repository, or encrypt the file with SOPS',
-  vault: 'move the password to Vault with `plenum adopt`, then change it in the system that the connection logs in to',
-}
+  vault: `move the password to Vault with ${plenum('adopt')}, then change it in the system that the connection logs in to`,
+})
 
 /**
  * Returns `note` if the password is in a sample file, or looks like a dummy value or a secret's name. Such a password

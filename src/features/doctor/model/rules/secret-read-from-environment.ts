@@ -4,6 +4,7 @@ import { lookupCode } from '../../../../sources/dags/edits/lookups.ts'
 import { suggestsSecret, objectOfName, type Use } from '../../../../sources/dags/index.ts'
 import { isKeyId } from '../key-ids.ts'
 import type { Rule } from '../rule.ts'
+import { plenum } from '../../../../base/findings/command-line.ts'
 
 export const secretReadFromEnvironment: Rule = {
   code: 'secret-read-from-environment',
@@ -26,7 +27,7 @@ export const secretReadFromEnvironment: Rule = {
         yield {
           at,
           id,
-          hint: hint && `to avoid restarts, first store it with \`plenum add\`, then ${hint}`,
+          hint: hint && `to avoid restarts, first store it with ${plenum('add')}, then ${hint}`,
           level: 'note',
           text: `${at.by} reads ${id}, which Airflow gets from Vault only when it starts`,
         }
