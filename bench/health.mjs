@@ -15,7 +15,8 @@ const SCHEDULER = {
   entrypoint: ['bash', '-c'],
   command: ['sleep 1800; airflow scheduler'],
   environment: {
-    AIRFLOW__SECRETS__BACKEND: 'airflow.providers.hashicorp.secrets.vault.VaultBackend',
+    AIRFLOW__SECRETS__BACKEND: 'plenum_airflow.backend.VaultBackend',
+    PYTHONPATH: '/run/plenum',
     AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: 'cat /run/plenum/backend_kwargs.json',
   },
   volumes: ['./.plenum/credentials/dev/airflow/container:/run/plenum:ro'],

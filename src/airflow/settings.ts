@@ -93,7 +93,7 @@ export interface SettingsOptions extends BackendOptions {
    */
   readonly agentPort?: number | undefined
   readonly page?: PageOptions | undefined
-  /** Default: `provider`. */
+  /** Undefined keeps the provider's class: see core/runtime/backend-choice.ts. */
   readonly backend?: BackendChoice | undefined
   /** The folder with a copy of Plenum's Python package, as seen by Airflow's processes. */
   readonly packageFolder?: string | undefined
@@ -220,7 +220,7 @@ export function optionSettings({ options = [] }: Pick<SettingsOptions, 'options'
   })
 }
 
-/** Whether plenum.yaml chooses Plenum's class, for an Airflow that can use it. */
+/** Whether the hub has Plenum's class, for an Airflow that can use it. */
 export function wantsPlenumBackend({
   backend = 'provider',
   version,

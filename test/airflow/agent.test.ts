@@ -25,7 +25,7 @@ const OUTAGE_MS = Number(process.env['PLENUM_TEST_OUTAGE_MINUTES'] ?? 0) * 60_00
 
 const hubText = (port: number, symbols: string) => `version: 1
 hub: night
-airflow: { version: "2.11", provider: "4.7.1" }
+airflow: { version: "2.11", provider: "4.7.1", backend: provider }
 environments:
   dev: { vault: embedded, agent: { refresh: 2s, ports: { airflow: ${port} } } }
 projects:
@@ -117,7 +117,7 @@ async function startHub(text: string) {
 it("gives a container its env_vars, but not the role's login", async ({ skip }) => {
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
   const text = hubText(await freePort(), 'old').replace(
-    '"2.11", provider: "4.7.1"',
+    '"2.11", provider: "4.7.1", backend: provider',
     '"3.4", provider: "4.8", backend: plenum',
   )
   const hub = await startHub(`${text}    env_vars: { SYMBOLS: { variable: symbols } }\n`)

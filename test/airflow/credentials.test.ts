@@ -28,7 +28,7 @@ async function bringUp() {
     join(hub.folder, 'plenum.yaml'),
     `version: 1
 hub: quay
-airflow: { version: "3.4", provider: "4.8" }
+airflow: { version: "3.4", provider: "4.8", backend: provider }
 environments: { dev: { vault: ${other === undefined ? 'embedded' : `{ address: "${other.address}" }`} } }
 projects: { cranes: { variables: { shift: night } } }
 `,

@@ -71,7 +71,10 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     writeFileSync(join(hub.folder, '.env'), 'BROKER=kanary-broker\nWAREHOUSE=kanary-warehouse\n')
     mkdirSync(join(hub.folder, 'config'))
     writeFileSync(join(hub.folder, 'config/airflow_local_settings.py'), LOCAL_SETTINGS)
-    const airflow = line === '3.4' ? { version: line, provider: '4.8' } : { version: line, provider: '4.7.1' }
+    const airflow =
+      line === '3.4'
+        ? { version: line, provider: '4.8', backend: 'provider' }
+        : { version: line, provider: '4.7.1', backend: 'provider' }
     await hub.declare({ projects: PROJECTS, airflow }).up()
   }, 120_000)
 

@@ -28,7 +28,7 @@ beforeAll(async () => {
     join(place.hub, 'plenum.yaml'),
     `version: 1
 hub: demo
-airflow: { version: "2.11", provider: "4.7", options: { core.fernet_key: platform/fernet } }
+airflow: { version: "2.11", provider: "4.7", backend: provider, options: { core.fernet_key: platform/fernet } }
 projects:
   platform: { secrets: { fernet: { value: { generate: {} } } } }
 `,

@@ -23,7 +23,7 @@ const PROVIDERS: Readonly<Record<AirflowLine, string>> = { '3.4': '4.8', '2.11':
 /** Returns a plenum.yaml that declares none of the entries that the tests edit. */
 const declaration = (line: AirflowLine): string => `version: 1
 hub: followed
-airflow: { version: "${line}", provider: "${PROVIDERS[line]}" }
+airflow: { version: "${line}", provider: "${PROVIDERS[line]}", backend: provider }
 environments:
   dev: { vault: embedded }
 projects:

@@ -16,7 +16,7 @@ import { pythonOf, run } from './airflow.helper.ts'
 
 useTeamsTarget()
 
-const airflow = { version: '3.4', provider: '4.8', page: true }
+const airflow = { version: '3.4', provider: '4.8', backend: 'provider', page: true }
 const PAGE = 'airflow-page'
 
 interface Listing {

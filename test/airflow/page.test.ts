@@ -62,7 +62,7 @@ beforeAll(async () => {
   const port = await freePort()
   await new Promise<void>((resolve) => relay.listen(port, '127.0.0.1', resolve))
   uiUrl = `http://127.0.0.1:${await freePort()}`
-  const airflow = { version: '3.4', provider: '4.8', page: true, ui_url: uiUrl }
+  const airflow = { version: '3.4', provider: '4.8', backend: 'provider', page: true, ui_url: uiUrl }
   const projects = `${PROJECTS}marked: { owner: "${MARKUP}", variables: { literal: ${CANARY} } }`
   hub.declare({ airflow, teams: 'together', projects, vault: { airflow_address: `http://127.0.0.1:${port}` } })
   const home = join(hub.folder, 'airflow')

@@ -19,7 +19,7 @@ const PROJECTS = {
 }
 
 it.each(AIRFLOW_LINES)('passes on Airflow %s only if Vault answers, and logs no secret', async (line) => {
-  const airflow = { version: line, provider: line === '3.4' ? '4.8' : '4.7' }
+  const airflow = { version: line, provider: line === '3.4' ? '4.8' : '4.7', backend: 'provider' }
   const hub = new TeamsHub().declare({ airflow, projects: JSON.stringify(PROJECTS) })
   writeFileSync(join(hub.folder, '.env'), `SECRET=${CANARY}\n`)
   await hub.up()

@@ -186,13 +186,13 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(await worker.ask(`in_tasks('${MODE}')`)).toEqual(['right'])
   })
 
-  it("warns in verify if Airflow ignores the errors, or has the provider's class", async () => {
+  it("warns in verify if Airflow ignores the errors, and fails if it has the provider's class", async () => {
     const PYTHONPATH = join(hub.folder, 'ignored')
     cpSync(hub.roleFolder, PYTHONPATH, { recursive: true })
     appendFileSync(join(PYTHONPATH, 'plenum_airflow/guard.py'), 'failure = VaultLookupError\n')
     expect(await verify({ PYTHONPATH })).toEqual({ status: 0, text: expect.stringContaining('ignores the errors') })
-    const text = expect.stringContaining('does not use the secrets backend that plenum.yaml chooses')
-    expect(await verify({ AIRFLOW__SECRETS__BACKEND: BACKEND })).toEqual({ status: 0, text })
+    const text = expect.stringContaining("does not use Plenum's secrets backend")
+    expect(await verify({ AIRFLOW__SECRETS__BACKEND: BACKEND })).toEqual({ status: 1, text })
     expect(await verify({ PYTHONPATH: '' })).toEqual({ status: 1, text: expect.stringContaining('cannot be imported') })
   })
 
@@ -209,7 +209,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     const scheduler = startWorker(settings, 'airflow', 'scheduler')
     onTestFinished(async () => void (await scheduler.stop()))
     await scheduler.ask('1')
-    expect((await verify(settings)).status).toBe(0)
+    expect((await verify(settings)).text).toMatch(/^(?![^]*has an old value)[^]*reads \d+ entries from Vault/)
     await hub.api('secret/data/projects/shop/signing', { data: { value: `two${lead}`.repeat(22) } })
     expect(await verify(settings)).toEqual({ status: 1, text: expect.stringContaining('has an old value') })
   })

@@ -31,7 +31,7 @@ it.each(AIRFLOW_LINES)('keeps what Airflow %s gets, from wherever it gets it', {
     at('plenum.yaml'),
     `version: 1
 hub: quay
-airflow: { version: "${line}", provider: "4.8", options: { core.fernet_key: main/fernet_key } }
+airflow: { version: "${line}", provider: "4.8", backend: provider, options: { core.fernet_key: main/fernet_key } }
 environments:
   prod: { vault: { address: "${vault.address}" } }
 projects:

@@ -15,7 +15,9 @@ useTeamsTarget()
 vi.setConfig({ testTimeout: 600_000 })
 
 it("isolates each team's tasks on Airflow 2.11, with a provider that accepts only one path", async () => {
-  const hub = await new TeamsHub().declare({ airflow: { version: '2.11', provider: '4.7.1' } }).up()
+  const hub = await new TeamsHub()
+    .declare({ airflow: { version: '2.11', provider: '4.7.1', backend: 'provider' } })
+    .up()
   const { home, config, airflow, got, parseDags } = await makeAirflow('2.11', hub)
   // The DAG processor of 2.11.2 uses this module without importing it, and nothing else in this installation imports
   // it.

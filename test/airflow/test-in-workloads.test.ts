@@ -39,7 +39,7 @@ const pg = (more: object = {}): object => ({
 })
 
 async function deploy(line: AirflowLine, projects: object, teams?: string) {
-  const airflow = { version: line, provider: line === '3.4' ? '4.8' : '4.7' }
+  const airflow = { version: line, provider: line === '3.4' ? '4.8' : '4.7', backend: 'provider' }
   const hub = new TeamsHub().declare({ teams, airflow, projects: JSON.stringify(projects) })
   writeFileSync(join(hub.folder, '.env'), `RIGHT=${PASSWORD}\nWRONG=${WRONG}\n`)
   await hub.up()

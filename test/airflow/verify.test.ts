@@ -29,6 +29,7 @@ hub: quay
 airflow:
   version: "3.4"
   provider: "4.8"
+  backend: provider
   options: { database.sql_alchemy_conn: platform/database }
 env_files: [.env]
 projects:

@@ -30,7 +30,7 @@ const search = searchFor([...Object.values(CANARIES), PIECE])
 
 const manifest = (more = ''): string => `version: 1
 hub: canary
-airflow: { version: "3.3", provider: "4.8" }
+airflow: { version: "3.3", provider: "4.8", backend: provider }
 environments:
   dev: { vault: embedded }
 projects:

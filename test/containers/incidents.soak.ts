@@ -78,7 +78,12 @@ async function install(command?: (line: string) => string): Promise<void> {
     password: { prompt: 'broker password' },
   }
   await laptop.run('git init --quiet')
-  await declare(laptop, { version: 1, hub: HUB, airflow: { version: '3.4', provider: '4.8' }, projects })
+  await declare(laptop, {
+    version: 1,
+    hub: HUB,
+    airflow: { version: '3.4', provider: '4.8', backend: 'provider' },
+    projects,
+  })
   const settings = { environments: { prod: { maintenance: { interval: '5s' } } } }
   await follow(laptop, GUIDE, { settings, answer: prompted, ...(command && { command }) })
   await outside.run('cat >ca.pem', { stdin: (await laptop.run('cat cluster/prod/ca.pem')).stdout })

@@ -34,7 +34,7 @@ export async function prepareHub(
   await declare(laptop, {
     version: 1,
     hub: HUB,
-    airflow: { version: '3.4', provider: '4.8' },
+    airflow: { version: '3.4', provider: '4.8', backend: 'provider' },
     env_files: ['.env'],
     projects: { shop: { connections, variables: { [VARIABLE.id]: { env: 'KEY' } } } },
   })

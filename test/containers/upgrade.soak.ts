@@ -131,6 +131,7 @@ it('upgrades with `plenum server install`, and Airflow notices nothing', async (
 })
 
 it("keeps the earlier timer, the earlier monitor and the operator's login working", async () => {
+  await asOperator(`! plenum status -e prod; sed -i 's/^airflow:$/&\\n  backend: provider/' plenum.yaml`)
   await expectJobsToWork()
   await output(`systemctl restart ${MONITOR}`)
   await expect.poll(metrics, PATIENT).toMatch(/^plenum_backup_age_seconds\S* \d/m)

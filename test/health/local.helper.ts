@@ -14,7 +14,10 @@ export class LocalSite extends Site {
     this.env['AIRFLOW_HOME'] = this.cwd
     this.#command = ['sh', join(this.cwd, 'login.sh')]
     const location = variables === undefined ? { python, home: '.' } : { command: this.#command }
-    await this.start({ airflow_location: location }, { version: line, provider: line === '3.4' ? '4.8' : '4.7.1' })
+    await this.start(
+      { airflow_location: location },
+      { version: line, provider: line === '3.4' ? '4.8' : '4.7.1', backend: 'provider' },
+    )
     this.write('login.sh', `exec env AIRFLOW_HOME=${this.cwd} ${variables?.join(' ') ?? ''} '${python}' "$@"`)
     this.configure(`backend = ${BACKEND}\nbackend_kwargs_cmd = cat ${join(this.cwd, KWARGS)}`)
   }

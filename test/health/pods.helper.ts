@@ -71,7 +71,7 @@ export class PodSite extends Site {
       version: 1,
       hub: 'pier',
       teams,
-      airflow: { version: '3.4', provider: '4.8' },
+      airflow: { version: '3.4', provider: '4.8', backend: 'provider' },
       environments: {
         dev: { vault, agent: agent && { image: agent }, airflow_location: { kubernetes: { context: CONTEXT } } },
       },

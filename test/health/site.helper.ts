@@ -21,7 +21,7 @@ export class Site {
   readonly env: Record<string, string> = { HOME: this.home, PATH: process.env['PATH'] }
 
   /** `environment` has more keys for the environment `dev`. The site is removed when the test ends. */
-  async start(environment: object, airflow = { version: '3.4', provider: '4.8' }): Promise<void> {
+  async start(environment: object, airflow = { version: '3.4', provider: '4.8', backend: 'provider' }): Promise<void> {
     mkdirSync(this.cwd)
     onTestFinished(async () => {
       await runPlenum(['down'], this)

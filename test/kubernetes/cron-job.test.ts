@@ -40,7 +40,10 @@ beforeAll(async () => {
   const text = readFileSync(c.at('plenum.yaml'), 'utf8')
   writeFileSync(
     c.at('plenum.yaml'),
-    text.replace('projects:\n', 'env_files: [.env]\n$&  mill: { file: projects/mill.yaml }\n').trimEnd(),
+    text
+      .replace('provider: "4.8"', '$&, backend: provider')
+      .replace('projects:\n', 'env_files: [.env]\n$&  mill: { file: projects/mill.yaml }\n')
+      .trimEnd(),
   )
   appendFileSync(
     c.at('plenum.yaml'),

@@ -75,29 +75,32 @@ it('updates a release that has the provider only when asked to', async () => {
     'plenum.yaml': hubOf('earlier', 'environments:\n  dev: { vault: embedded }', '{ kiosk: {} }'),
     'values.yaml': withKey(),
   })
-  await adopt(...NEW)
+  await adopt(...NEW, '--backend', 'provider')
   const old = read('values.yaml')
   expect(parse(old).config.secrets.backend_kwargs).toContain('kubernetes_role')
-  write('plenum.yaml', read('plenum.yaml').replace('"4.8"', '"4.8", backend: plenum'))
+  write('plenum.yaml', read('plenum.yaml').replace(', backend: provider', ''))
   expect(await adopt()).toMatchObject({ status: 0, said: expect.stringContaining('--update-release') })
   expect([read('values.yaml'), existsSync(join(cwd, 'values.plenum.yaml'))]).toEqual([old, false])
 
   expect(await adopt('--update-release')).toEqual(PASSED)
   expect(parse(read('values.yaml')).config).toBeUndefined()
   expect(parse(read('values.plenum.yaml')).config.secrets).toEqual(parse(old).config.secrets)
-  expect(read('plenum.yaml')).toContain('TILL_API_KEY')
+  expect(read('plenum.yaml')).toMatch(/backend: plenum[^]*TILL_API_KEY/)
 })
 
-it("keeps the provider's class for a chart whose Secrets are all hooks", async () => {
+it('stops and names the wheel for a chart whose Secrets are all hooks', async () => {
   const { read, adopt } = repository('old-chart', {
     'values.yaml': withKey(),
     'up.sh': 'helm upgrade airflow apache-airflow/airflow --version 1.14.0 -f values.yaml\n',
   })
   expect(await adopt(...NEW)).toMatchObject({
-    status: 0,
-    said: expect.stringContaining('the chart is older than 1.15'),
+    status: 1,
+    said: expect.stringMatching(/the chart is older than 1\.15[^]*--backend wheel/),
   })
-  expect(read('plenum.yaml')).not.toMatch(/backend|TILL_API_KEY|chart_values/)
+  expect(read('values.yaml')).toBe(withKey())
+  expect((await adopt(...NEW, '--backend', 'wheel')).status).toBe(0)
+  expect(read('values.yaml')).toContain('plenum_airflow.backend.VaultBackend')
+  expect(read('plenum.yaml')).not.toMatch(/TILL_API_KEY|chart_values/)
 })
 
 it("leaves an isolated hub's key with all teams until one team lists it", async () => {

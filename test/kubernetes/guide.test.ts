@@ -411,7 +411,10 @@ describe('docs/operate/kubernetes.md', { concurrent: false }, () => {
 
   it('prints values, a patch and a pod_override', async ({ skip }) => {
     skip(missing !== undefined, missing)
-    expect(await shell(CONFIG)).toMatch(/airflow-scheduler patched[^]*service_account_name="airflow-worker-cranes"/)
+    const choose = (from, to) => `sed -i 's/backend: ${from}/backend: ${to}/' plenum.yaml`
+    expect(await shell([choose('plenum', 'wheel'), CONFIG, choose('wheel', 'plenum')].join('\n'))).toMatch(
+      /airflow-scheduler patched[^]*service_account_name="airflow-worker-cranes"/,
+    )
     expect(await cluster.helm(['template', 'airflow', CHART, '-f', join(repository, 'plenum-values.yaml')])).toContain(
       'airflow-worker-ships',
     )

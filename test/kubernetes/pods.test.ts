@@ -16,7 +16,7 @@ usePlaces()
 const HUB = `version: 1
 hub: quay
 teams: apart
-airflow: { version: "3.3", provider: "4.8" }
+airflow: { version: "3.3", provider: "4.8", backend: provider }
 environments: { prod: { vault: { address: "https://vault.invalid" } } }
 projects: { cranes: { variables: { shift: night } }, docks: { variables: { day: monday } } }
 `

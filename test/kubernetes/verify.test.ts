@@ -57,7 +57,7 @@ function declare(prefix: string, central = CENTRAL.map((name) => `airflow-${name
   const text = `version: 1
 hub: quay
 teams: apart
-airflow: { version: "3.4", provider: "4.8", options: { core.fernet_key: platform/fernet_key } }
+airflow: { version: "3.4", provider: "4.8", backend: provider, options: { core.fernet_key: platform/fernet_key } }
 environments:
   prod:
     vault:

@@ -32,7 +32,7 @@ export class ExternalLoginHub {
 
   declare({
     vault = 'airflow_auth: external',
-    airflow = 'version: "3.4", provider: "4.8"',
+    airflow = 'version: "3.4", provider: "4.8", backend: wheel',
     location,
   }: Declaration = {}): this {
     const { name } = this

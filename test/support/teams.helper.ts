@@ -72,7 +72,12 @@ export class TeamsHub {
   readonly target: Target = target
   readonly name: string = target.unique(`teams${(hubs += 1)}`)
   readonly folder: string = mkdtempSync(join(work, 'hub-'))
-  #declared: Declared = { teams: 'apart', projects: PROJECTS, airflow: { version: '3.3', provider: '4.8' }, vault: {} }
+  #declared: Declared = {
+    teams: 'apart',
+    projects: PROJECTS,
+    airflow: { version: '3.3', provider: '4.8', backend: 'provider' },
+    vault: {},
+  }
 
   declare(changes: Partial<Declared> = {}): this {
     this.#declared = { ...this.#declared, ...changes }

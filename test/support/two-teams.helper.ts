@@ -39,7 +39,10 @@ export class TwoTeams {
   readonly #declared = new Set<string>()
 
   private constructor(provider: string) {
-    this.#hub = new TeamsHub().declare({ projects: PROJECTS, airflow: { version: '2.11', provider } })
+    this.#hub = new TeamsHub().declare({
+      projects: PROJECTS,
+      airflow: { version: '2.11', provider, backend: 'provider' },
+    })
   }
 
   static async start(provider: string): Promise<TwoTeams> {

@@ -34,7 +34,7 @@ it('needs only its credential folder, and treats a server with a different certi
     },
     agent: { refresh: '1s', ports: { airflow: port } },
   }
-  const airflow = { version: '3.3', provider: '4.8' }
+  const airflow = { version: '3.3', provider: '4.8', backend: 'provider' }
   const projects = { shop: { variables: { key: { env: 'KEY' } } } }
   writeFileSync(
     join(hub.folder, 'plenum.yaml'),

@@ -36,7 +36,7 @@ function makeHub(name: string, airflowAuth: string): Place {
 function declare({ hub }: Place, name: string, airflowAuth: string): void {
   const text = `version: 1
 hub: ${name}
-airflow: { version: "3.4", provider: "4.8" }
+airflow: { version: "3.4", provider: "4.8", backend: provider }
 vault: { connections: ${name}/connections, variables: ${name}/variables, projects: ${name}/projects }
 environments:
   prod: { vault: { address: "${vault.address}"${airflowAuth} } }

@@ -40,7 +40,7 @@ beforeAll(async () => {
       airflow_credentials_dir: '/etc/plenum',
     },
   }
-  const airflow = { version: '3.4', provider: '4.8', backend: 'plenum' }
+  const airflow = { version: '3.4', provider: '4.8', backend: 'wheel' }
   const projects = { shop: { variables: { key: { env: 'KEY' } }, secrets: { api: { token: { env: 'KEY' } } } } }
   const text = stringify({ version: 1, hub: 'tls', airflow, environments: { prod }, projects })
   writeFileSync(join(hub, 'plenum.yaml'), text)

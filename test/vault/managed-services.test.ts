@@ -48,7 +48,7 @@ function declare({ top = {}, environment = {}, address = {} }: Record<string, ob
       secrets: { broker: { value: { env: 'KEY' } } },
     },
   }
-  const airflow = { version: '3.4', provider: '4.8', options: { 'celery.broker_url': 'shop/broker' } }
+  const airflow = { version: '3.4', provider: '4.8', backend: 'wheel', options: { 'celery.broker_url': 'shop/broker' } }
   const environments = { prod: { vault: { ...where, ...address }, ...environment } }
   writeFileSync(
     join(hub, 'plenum.yaml'),
@@ -129,7 +129,7 @@ it("lets a real Airflow read a connection with MWAA's options and startup script
   const child = startChild(pythonOf('3.4'), [script], {
     cwd: home,
     reads: true,
-    env: { ...environmentOf(home), ...env },
+    env: { ...environmentOf(home), ...env, PYTHONPATH: join(import.meta.dirname, '../../python/airflow-plugin/src') },
   })
   const backend = await backendOf('3.4', child)
   onTestFinished(() => backend.stop())

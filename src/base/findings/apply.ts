@@ -69,6 +69,11 @@ export const APPLY = {
       "the running Airflow does not get an entry's current value from Vault. This is a warning instead of an error if Airflow could not be asked",
     fix: 'run `plenum why ID` to see where each container or pod gets the entry from',
   },
+  'airflow-backend': {
+    happened:
+      "Airflow does not use Plenum's secrets backend, so tasks get old values or defaults while Vault is unavailable",
+    fix: "[update Airflow's settings](secrets-backend.md#switch-an-existing-hub), and restart it",
+  },
   'airflow-option': {
     happened: 'Airflow does not get one of its configuration options from Vault',
     fix: 'map the option to its secret under `airflow.options` in `plenum.yaml`',

@@ -21,6 +21,10 @@ export const SERVICES = {
     happened: "the command's Python environment has Airflow installed, but not `apache-airflow-providers-hashicorp`",
     fix: 'install the provider with the command in the message',
   },
+  'airflow-needs-wheel': {
+    happened: "Plenum cannot put its secrets backend on this Airflow's PYTHONPATH",
+    fix: 'install the wheel plenum-airflow for every Airflow process, and set `airflow.backend: wheel` in plenum.yaml',
+  },
   'airflow-provider-old': {
     happened:
       'the hub uses `teams: apart`, but the installed HashiCorp provider is older than 4.8 and cannot read the folder of shared entries',

@@ -29,13 +29,7 @@ import {
   serviceAccountsOf,
   shortRoleName,
 } from '../../hub/index.ts'
-import {
-  type BackendChoice,
-  type LayoutOptions,
-  type PageOptions,
-  readsKwargsCommand,
-  wantsPlenumBackend,
-} from '../../airflow/settings.ts'
+import { type LayoutOptions, type PageOptions, readsKwargsCommand, wantsPlenumBackend } from '../../airflow/settings.ts'
 import { roleName } from '../../hub/access/access.ts'
 import { hasPage } from '../../hub/access/page-policy.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -115,15 +109,6 @@ export function airflowSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
         ]
   const lost = lostOptionWarnings(Object.keys(hub.env.all()), hub.hub.airflow.options)
   return { ...settings, warnings: [...warnings, ...reach, ...lost] }
-}
-
-export function withBackend(open: OpenHub, backend: BackendChoice): OpenHub {
-  return { ...open, hub: { ...open.hub, airflow: { ...open.hub.airflow, backend } } }
-}
-
-/** For settings that cannot change PYTHONPATH, such as those in airflow.cfg. */
-export function withoutCopiedBackend(open: OpenHub): OpenHub {
-  return open.hub.airflow.backend === 'plenum' ? withBackend(open, 'provider') : open
 }
 
 /** Whether an Airflow that can read the role's folder needs Plenum's Python package in it. */
@@ -347,8 +332,11 @@ export function settingsOptions(
   const copy = (caCertFile ?? connection.caCert) === undefined ? undefined : files.caFile
   const caCert = usesOriginalCaFile(hub, role, caCertFile) ? caCertFile : copy
   const agentPort = hub.target.agent?.ports[shortRoleName(role)]
-  // With the agent, Kubernetes or JWT auth, Airflow gets a folder only for `env_vars`.
-  const hasFolder = (agentPort ?? role.login) === undefined || envVarsOf(hub.hub, role.purpose).length > 0
+  // With the agent, Kubernetes or JWT auth, the folder has nothing that the wheel lacks, except for `env_vars`.
+  const hasFolder =
+    airflow.backend === 'plenum' ||
+    (agentPort ?? role.login) === undefined ||
+    envVarsOf(hub.hub, role.purpose).length > 0
   const folder = agentPort === undefined ? files.folder : files.python
   return {
     airflowVersion: airflow.version,

@@ -9,6 +9,7 @@ import { centralReader, type HubAccess, isVaultRole, readersOf, roleOf } from '.
 import { nodeAddresses } from '../../vault/index.ts'
 import { issueCredentials, type IssuedCredentials, type IssueOptions, issuerId } from './credentials.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { withRecordedBackend } from '../runtime/check-environment.ts'
 import { linkCompose } from '../runtime/compose-links.ts'
 import { WRITER } from '../runtime/credential-files.ts'
 import { servesContainers } from '../runtime/served.ts'
@@ -28,7 +29,7 @@ export interface WrittenReaderFiles {
 }
 
 export async function writeReaderCredentials(
-  hub: OpenHub,
+  open: OpenHub,
   access: HubAccess,
   {
     endpoint,
@@ -37,6 +38,7 @@ export async function writeReaderCredentials(
     owner,
   }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>> & Pick<IssueOptions, 'owner'>,
 ): Promise<WrittenReaderFiles> {
+  const hub = await withRecordedBackend(open, { client, signal })
   prepareRunFolder(hub.run)
   const { storeId } = endpoint
   const now = Date.now()

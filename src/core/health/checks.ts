@@ -3,11 +3,10 @@
  *
  * Invariant: every view has a result for every check without `appliesTo`. If omitted or denied, it is `not-checked`.
  */
-import { readsKwargsCommand } from '../../airflow/settings.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
 import type { Session } from '../entries/find.ts'
 import { checkAirflowAddress } from './airflow-address.ts'
-import { checkBackend } from './backend.ts'
+import { checkBackend, mayLackBackend } from './backend.ts'
 import { checkBackup } from './backup.ts'
 import { checkChartValues } from './chart-values.ts'
 import { type CheckContext, type CheckOptions, createContext } from './context.ts'
@@ -126,8 +125,8 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   masking: { title: 'log masking', run: checkMasking },
   backend: {
     title: 'the secrets backend',
-    run: checkBackend,
-    appliesTo: ({ hub }) => hub.airflow.backend === undefined && readsKwargsCommand(hub.airflow.version),
+    run: ({ session }) => checkBackend(session),
+    appliesTo: mayLackBackend,
   },
   rotations: { title: 'rotations', run: checkRotations, after: ['drift'], needsOperator: true },
   'rotation-admins': {

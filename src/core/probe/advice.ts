@@ -1,6 +1,5 @@
 /** The checks that a probe's answers give besides the verdict on the lookups. Pure. */
 import { maskingWarning } from '../../airflow/masking.ts'
-import { wantsPlenumBackend } from '../../airflow/settings.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
@@ -93,8 +92,8 @@ function adviceFor(
   if (unsaved !== undefined) found.push({ code: 'airflow-writer', state: 'problem', workload, ...unsaved })
   if (answer.writer?.pages !== undefined)
     found.push({ code: 'airflow-pages', workload, ...pageAdvice()[answer.writer.pages] })
-  const unguarded = guardWarning(hub, answer)
-  if (unguarded !== undefined) warn('airflow-backend', unguarded)
+  const unguarded = guardFinding(hub, answer)
+  if (unguarded !== undefined) found.push({ code: 'airflow-backend', workload, ...unguarded })
   const masking = maskingWarning(airflow)
   if (masking !== undefined) warn('airflow-masking', masking)
   if (!hasDeclaredVersions(hub, answer))
@@ -151,18 +150,23 @@ function writerProblem({ airflowWrites }: Deployment['target'], { writer }: Answ
 
 const UNGUARDED = 'so tasks get old values or defaults while Vault is unavailable'
 
-function guardWarning(hub: Hub, { airflow, backend, results }: Answered): Advice | undefined {
+function guardFinding(
+  hub: Hub,
+  { airflow, backend, results }: Answered,
+): (Advice & Pick<Observation, 'state'>) | undefined {
   if (backend.isGuarded === false)
     return {
+      state: 'warning',
       message: `Airflow ${airflow} ignores the errors of Plenum's secrets backend, ${UNGUARDED}`,
       hint: 'upgrade Plenum, or use a version of Airflow that docs/reference/secrets-backend.md lists',
     }
   // A worker without a backend is unguarded too, although it gets Vault's values from the API server.
   const readsVault = backend.isVault || [...results.values()].some(({ source }) => source === 'vault')
-  if (backend.isGuarded || !readsVault || !wantsPlenumBackend(hub.airflow)) return undefined
+  if (backend.isGuarded || !readsVault || hub.airflow.backend === 'provider') return undefined
   return {
-    message: `Airflow does not use the secrets backend that plenum.yaml chooses, ${UNGUARDED}`,
-    hint: usualHint('backend'),
+    state: 'problem',
+    message: `Airflow does not use Plenum's secrets backend, ${UNGUARDED}`,
+    hint: usualHint(backend.canImport ? 'importable' : 'backend'),
   }
 }
 

@@ -25,7 +25,7 @@ function hubWith(more: string): OpenHub {
     join(work, 'plenum.yaml'),
     `version: 1
 hub: quay
-airflow: { version: "3.3", provider: "4.8" }
+airflow: { version: "3.3", provider: "4.8", backend: provider }
 environments: { prod: { vault: { address: "${ADDRESS}" } } }
 projects:
   cranes: { connections: { a: { conn_type: http } } }

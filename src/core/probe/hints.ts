@@ -19,6 +19,7 @@ type Topic =
   | 'deliverWriter'
   | 'writerLogin'
   | 'backend'
+  | 'importable'
 
 const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: string]>> => ({
   recreate: [
@@ -34,7 +35,7 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     `check that the pod mounts the role's Secret, which ${plenum('airflow config helm')} describes`,
   ],
   noPackage: [
-    `run ${plenum('up')}, and give Airflow the PYTHONPATH that ${plenum('airflow config')} prints, or set \`airflow.backend: provider\` in plenum.yaml. With \`backend: wheel\`, install the wheel plenum-airflow`,
+    `run ${plenum('up')}, and give Airflow the PYTHONPATH that ${plenum('airflow config')} prints, or install the wheel plenum-airflow`,
     `install the wheel plenum-airflow in the image. Or set \`airflow.backend: plenum\`, and ${updateHint()}`,
   ],
   unloaded: [
@@ -59,8 +60,12 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
   ],
   writerLogin: [`run ${plenum('up')} (on a joined host, join again)`, `run ${plenum('apply')}`],
   backend: [
-    `update Airflow's settings (under Compose, with ${plenum('adopt --allow-dirty')}; see docs/reference/secrets-backend.md), or set \`airflow.backend: provider\``,
-    `${updateHint()}. Or set \`airflow.backend: provider\``,
+    `under Compose, run ${plenum('adopt --allow-dirty')}. Otherwise start Airflow with ${plenum('run')}, or install the wheel plenum-airflow (docs/reference/secrets-backend.md)`,
+    `${updateHint()}. Or install the wheel plenum-airflow in the image, and set \`airflow.backend: wheel\``,
+  ],
+  importable: [
+    `Airflow can import it: run ${plenum('up')} (under Compose, after ${plenum('adopt --allow-dirty')}), and restart Airflow with the new settings`,
+    `${updateHint()}. Or set \`airflow.backend: wheel\`, and use the settings that ${plenum('airflow config')} then prints`,
   ],
 })
 

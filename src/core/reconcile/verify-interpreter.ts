@@ -14,8 +14,8 @@ import {
   needsOtherMachine,
   settingsFile,
   settingsOnThisMachine,
-  withBackend,
 } from '../credentials/airflow-files.ts'
+import { withBackend } from '../runtime/backend-choice.ts'
 import { hasDeclaredVersions } from '../probe/advice.ts'
 import { type Answered, type LookupResult, subjectOf } from '../probe/answer.ts'
 import { type Cause, causesOf, explainFailure, lostOptionCauses } from '../probe/causes.ts'

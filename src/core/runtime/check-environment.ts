@@ -21,7 +21,8 @@ import type { Endpoint } from './endpoint.ts'
 import { locationOf, rememberLocation } from './last-location.ts'
 import { type Observer, warn } from './observer.ts'
 import { type OpenHub } from './open-hub.ts'
-import { isSetUp } from './set-up.ts'
+import { withImpliedBackend } from './backend-choice.ts'
+import { isSetUp, wasApplied } from './set-up.ts'
 import { firstOnServer, knownElsewhere, namesAddress, rivalsOf, strayedInto } from './whereabouts.ts'
 import { ignoring } from '../../vault/errors.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -39,13 +40,17 @@ export type Intent = 'none' | 'read' | 'write' | 'claim'
 interface Owner {
   readonly hub?: string
   readonly environment?: string
+  /** Set if the environment gets Plenum's backend although plenum.yaml names none: see backend-choice.ts. */
+  readonly backend?: 'plenum'
 }
 
 const ENVIRONMENT_RECORD: VaultRecord<Owner> = {
   pathOf: environmentPath,
   schema: {
-    safeParse: ({ hub, environment }) =>
-      typeof hub === 'string' && typeof environment === 'string' ? { data: { hub, environment } } : {},
+    safeParse: ({ hub, environment, backend }) =>
+      typeof hub === 'string' && typeof environment === 'string'
+        ? { data: { hub, environment, ...(backend === 'plenum' && { backend }) } }
+        : {},
   },
   empty: {},
 }
@@ -109,17 +114,38 @@ export async function recordEnvironment(session: Connected, intent: Intent = 'wr
   const { hub, environment, endpoint, client, observer } = session
   // A restored or copied embedded store still names the environment that it came from.
   const replaces = intent === 'claim' || endpoint.kind !== 'remote'
-  const write = (): Promise<void> =>
-    changeRecord(replaces ? REPLACEABLE : ENVIRONMENT_RECORD, session, (owner) => {
+  const write = async (): Promise<void> => {
+    const isImplied = session.lacksBackendKey === true && hub.airflow.backend === 'plenum'
+    const isNew = isImplied && (await wasApplied(hub, client)) === false
+    await changeRecord(replaces ? REPLACEABLE : ENVIRONMENT_RECORD, session, (owner): Owner | undefined => {
       if (owner.environment === environment) return undefined
       if (owner.environment !== undefined && !replaces) throw mismatch(session, owner.environment)
-      return { hub: declaredName(hub), environment }
+      return { ...owner, hub: declaredName(hub), environment, ...(isNew && { backend: 'plenum' }) }
     })
+  }
   if (intent === 'claim') await write()
   else if (!['recorded', 'hidden'].includes(found.get(client) ?? '') && (await unlessDenied(write)) === 'hidden')
     warn(observer, 'this token is not allowed to record the environment', askOperator(), 'apply-left-to-operator')
   found.set(client, 'recorded')
   if (endpoint.kind === 'remote') rememberLocation(session, locationOf(session, endpoint), observer)
+}
+
+/** Lets an environment switch whose Airflow has imported Plenum's backend. @throws {VaultError} */
+export function recordBackend(session: Connected): Promise<void> {
+  return changeRecord(ENVIRONMENT_RECORD, session, (owner): Owner | undefined =>
+    owner.environment === undefined || owner.backend !== undefined ? undefined : { ...owner, backend: 'plenum' },
+  )
+}
+
+/** This machine's files cannot show that another machine has set the environment up, or that it may switch. */
+export async function withRecordedBackend(
+  open: OpenHub,
+  { client, signal }: Omit<RecordTarget, 'hub'>,
+): Promise<OpenHub> {
+  if (open.lacksBackendKey !== true) return open
+  const owner = await readOwner({ hub: open.hub, client, signal }, REPLACEABLE)
+  const isKnown = owner !== 'hidden' && owner.environment !== undefined
+  return withImpliedBackend(open, isKnown ? owner.backend !== undefined : undefined)
 }
 
 /**

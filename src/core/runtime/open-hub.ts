@@ -39,6 +39,7 @@ import { serviceRecords } from './service/store.ts'
 import { findServed, type Served, serving, withWriterOutside } from './served.ts'
 import { loadCachedHub } from './hub-cache.ts'
 import { errorMessage } from '../../base/findings/coded-error.ts'
+import { withImpliedBackend } from './backend-choice.ts'
 import { withSettings } from '../../hub/pages.ts'
 
 export * from './find-hub.ts'
@@ -69,6 +70,8 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'>
   readonly stores: Stores
   /** True if the embedded store also contains the history of other environments. Default false. */
   readonly hasMixedHistory?: boolean
+  /** True if plenum.yaml has no `airflow.backend`, so that `hub` has the one from backend-choice.ts. Default false. */
+  readonly lacksBackendKey?: boolean
   readonly config: ConfigFolder
   /** The environment that this folder's containers read, if one was chosen. */
   readonly served?: Served | undefined
@@ -143,7 +146,7 @@ export function openHubText(
   if (target === undefined) throw unknownEnvironment(hub, environment)
   const hasMixedHistory = target.kind === 'embedded' && isMixed(data, stores, environment)
   const served = findServed({ hub, config })
-  const open = {
+  const open = withImpliedBackend({
     hub,
     environment,
     target,
@@ -152,11 +155,12 @@ export function openHubText(
     run,
     stores,
     hasMixedHistory,
+    lacksBackendKey: hub.airflow.backend === undefined,
     config,
     consent: options.consent,
     commandName: options.commandName,
     served,
-  }
+  })
   return served?.environment === environment ? serving(open, served.host) : open
 }
 

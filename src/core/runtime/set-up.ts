@@ -4,9 +4,14 @@ import { listSecrets, readPolicy, type VaultClient, VaultError } from '../../vau
 
 /** Returns undefined if the token can read neither the hub's catalogs nor its policies. */
 export async function isSetUp(hub: Pick<Hub, 'name' | 'vault'>, client: VaultClient): Promise<boolean | undefined> {
-  const hasCatalog = await exists(async () => (await listSecrets(client, hub.vault.mount, catalogFolder(hub.name)))[0])
+  const hasCatalog = await wasApplied(hub, client)
   if (hasCatalog === true) return true
   return (await exists(() => readPolicy(client, operatorName(hub)))) ?? hasCatalog
+}
+
+/** Unlike `isSetUp`, this is false after an administrator's preparation. Undefined if the token cannot tell. */
+export function wasApplied(hub: Pick<Hub, 'name' | 'vault'>, client: VaultClient): Promise<boolean | undefined> {
+  return exists(async () => (await listSecrets(client, hub.vault.mount, catalogFolder(hub.name)))[0])
 }
 
 /** Returns whether `read` finds something, or undefined if permission is denied. */

@@ -65,7 +65,10 @@ export function openImportHub(
   detected: readonly DetectedVersion[],
 ): ImportHub {
   const found = locate(options)
-  const { amend = (same: string): string => same } = options
+  const amend = (text: string, isNew: boolean): string => {
+    const amended = options.amend?.(text, isNew) ?? text
+    return options.backend === undefined ? amended : setValue(amended, ['airflow', 'backend'], options.backend)
+  }
   const written = existsSync(found.file) ? readHubFile(found.file) : undefined
   const text = written === undefined ? undefined : amend(written, false)
   const current = text === undefined ? undefined : openHubText(found, text, options, observer, 'unchecked')

@@ -1,4 +1,5 @@
 /** The options of `plenum import`, named as on the command line. */
+import type { BackendChoice } from '../../airflow/settings.ts'
 import type { ValuesSource } from '../../sources/read/helm/releases/declaration.ts'
 import type { DetectedVersion, SourceKind, SpellingRules } from '../../sources/read/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -49,6 +50,8 @@ export interface ImportOptions extends HubOptions {
   /** Transforms the contents of plenum.yaml before it is parsed. The change is saved along with the declarations. */
   readonly amend?: (text: string, isNew: boolean) => string
   readonly provider?: string
+  /** Sets `airflow.backend` in plenum.yaml. */
+  readonly backend?: BackendChoice
   readonly port?: number
   readonly all?: boolean
 

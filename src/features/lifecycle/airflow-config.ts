@@ -14,7 +14,6 @@ import {
   type TeamProcess,
   teamProcess,
 } from '../../airflow/index.ts'
-import { PLENUM_BACKEND } from '../../airflow/settings.ts'
 import {
   accessOf,
   centralReader,
@@ -35,9 +34,9 @@ import {
   filesOnAirflow,
   lacksAudience,
   podTemplate,
-  withoutCopiedBackend,
 } from '../../core/credentials/airflow-files.ts'
 import { usageError, CommandError } from '../../base/findings/failure.ts'
+import { requireNoCopiedBackend, USE_WHEEL } from '../../core/runtime/backend-choice.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { addressAt, portFor } from '../../core/runtime/embedded/ports.ts'
@@ -96,6 +95,9 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const hasPackage = (format === 'helm' || format === 'pod-override') && hub.target.chartValues !== undefined
   if (ofKubernetes !== undefined && !hasPackage && hub.target.airflowWrites === true)
     throw usageError(...writesNeedAdopt())
+  if (format === 'cfg') requireNoCopiedBackend(hub, 'an Airflow whose settings are in airflow.cfg')
+  if (format === 'pod' || (ofKubernetes !== undefined && !hasPackage))
+    requireNoCopiedBackend(hub, 'these pods', `for the official chart, run ${plenum('adopt')}. Otherwise ${USE_WHEEL}`)
   const endpoint = await resolveAirflowEndpoint(hub, observer)
   const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
@@ -105,8 +107,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   // In Kubernetes, the agent (Plenum's caching proxy) runs as a sidecar. Omit `agent` here, so that the user is not
   // told to start one manually.
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
-  const onHost = format === 'cfg' ? withoutCopiedBackend(hub) : hub
-  const common = airflowSettings(ofKubernetes === undefined ? onHost : unaided, role, endpoint)
+  const common = airflowSettings(ofKubernetes === undefined ? hub : unaided, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)
   warnOfReplacedBackend(hub, observer)
   const hasEnvVars = envVarsOf(hub.hub, purpose).length > 0
@@ -125,9 +126,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
         [
           ...how,
           ...notes,
-          ...(format === 'pod-override'
-            ? []
-            : [...(hasPackage ? [] : wheelNotes(hub.hub, made.settings)), replacesHint()]),
+          ...(format === 'pod-override' ? [] : [...(hasPackage ? [] : wheelNotes(hub.hub)), replacesHint()]),
         ].join('\n') || undefined,
     }
   }
@@ -172,7 +171,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
     ...(hasEnvVars && format === 'cfg'
       ? [`for the variables under env_vars, add ${there.folder} to Airflow's PYTHONPATH`]
       : []),
-    ...wheelNotes(hub.hub, settings.settings),
+    ...wheelNotes(hub.hub),
     ...(isCopied ? [`copy ${shown(folder)} to ${there.folder} on Airflow's machines`] : []),
   ]
   return { text, settings: settings.settings, note: notes.length === 0 ? undefined : notes.join('\n') }
@@ -186,12 +185,8 @@ export const writesNeedAdopt = (): readonly [message: string, hint: string] => [
   `remove airflow_writes from this environment, and copy the edits from Airflow's UI with ${plenum('sync')}`,
 ]
 
-export function wheelNotes({ airflow }: Hub, settings: readonly AirflowSetting[]): string[] {
-  if (airflow.backend === 'wheel') return [INSTALL_WHEEL]
-  if (airflow.backend !== 'plenum' || settings.some(({ value }) => value === PLENUM_BACKEND)) return []
-  return [
-    "these settings use the provider's secrets backend. For Plenum's, install its wheel and set `airflow.backend: wheel` (docs/reference/secrets-backend.md)",
-  ]
+export function wheelNotes({ airflow }: Hub): string[] {
+  return airflow.backend === 'wheel' ? [INSTALL_WHEEL] : []
 }
 
 const replacesHint = (): string =>

@@ -16,6 +16,7 @@ import {
 import { transportWarnings } from '../../airflow/settings.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { type ManagedFiles, managedFiles } from '../../core/credentials/managed-files.ts'
+import { requireNoCopiedBackend } from '../../core/runtime/backend-choice.ts'
 import { type Endpoint, isDeclared, isLoopback, locateVault } from '../../core/runtime/endpoint.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
@@ -65,6 +66,7 @@ export async function configureManagedService(
   const role = readerFor(hub, title, options)
   const endpoint = await locateVault(hub)
   requireReachable(hub, title, endpoint)
+  requireNoCopiedBackend(hub, title)
   const folder = readRoleFolder(hub, role, endpoint)
   const own = managedFiles(folder.files, service)
   // The user is about to load these files, so the marker of changed settings is removed.

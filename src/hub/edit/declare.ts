@@ -299,6 +299,7 @@ hub: ${quotedText(name)}
 ${isGuess ? GUESS : ''}airflow:
   version: ${JSON.stringify(airflow)}
   provider: ${JSON.stringify(provider)}
+  backend: plenum # while Vault is unavailable, tasks fail instead of getting an old value or a default
 
 # Each environment's Vault, selected with -e. Plenum runs \`embedded\` and \`service\` for you. For another Vault:
 #   prod: { vault: { address: https://vault.example.com:8200 } }

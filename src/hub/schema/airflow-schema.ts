@@ -33,7 +33,7 @@ const section = z
       }),
     backend: z.enum(['plenum', 'wheel', 'provider']).optional().meta({
       description:
-        "The secrets backend. Plenum's fails a lookup while Vault is unavailable. `plenum` uses it wherever Plenum provides Airflow's folder. `wheel` uses it everywhere, and needs the package plenum-airflow in pods and on managed services. Default: `provider`.",
+        "The secrets backend. Plenum's fails a lookup while Vault is unavailable. With `plenum`, Plenum delivers it. With `wheel`, you install the package plenum-airflow. With `provider`, tasks get old values or defaults during an outage. Default: `plenum`, once Airflow can import it.",
     }),
     compose: z.boolean().optional().meta({
       description:

@@ -81,8 +81,8 @@ function open(files: Record<string, string>) {
     expect(stdout + stderr).not.toContain('kanary')
     return { status, stdout, text: stdout + stderr }
   }
-  const adopt = (more = '') =>
-    plenum(`adopt -e prod --vault-address ${between.address} --airflow-address ${INSIDE} --yes${more}`)
+  const adopt = (more = '', backend = more.includes('--login') ? '' : ' --backend wheel') =>
+    plenum(`adopt -e prod --vault-address ${between.address} --airflow-address ${INSIDE} --yes${backend}${more}`)
   const hub = () => parse(readFileSync(join(cwd, 'plenum.yaml'), 'utf8'))
   return { cwd, name: hubNameOf(basename(cwd)), plenum, adopt, hub }
 }
@@ -222,4 +222,10 @@ it('only declares an entry that `import vault` read from its own path', async ()
   }
   expect(Object.keys(hub().projects[name].connections)).toEqual(['api', 'crm'])
   expect(intrusions(mount)).toEqual([])
+})
+
+it('stops and names the wheel, because Airflow keeps its own settings', async () => {
+  const { cwd, adopt } = open(LAYOUTS.compose(kwargsOf(await sharedMount())))
+  expect(await adopt('', '')).toMatchObject({ status: 1, text: expect.stringContaining('[airflow-needs-wheel]') })
+  expect(existsSync(join(cwd, 'plenum.yaml'))).toBe(false)
 })

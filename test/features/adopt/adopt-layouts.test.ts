@@ -28,6 +28,8 @@ import { ASTRO, HUB } from './projects.helper.ts'
 useProjects()
 
 const QUICK = { ...YES, skip: ['proof'] } as const
+/** Without Docker, the user must confirm that a custom image sets no PYTHONPATH. */
+const UNASKED = { backend: 'plenum' }
 const DRY = { ...YES, dryRun: true }
 const yamlOf = (folder: string, path: string) => parse(filesOf(folder)[path] ?? '', { merge: true })
 const pathsOf = ({ files }: { files: readonly { path: string }[] }) => files.map(({ path }) => path)
@@ -38,7 +40,7 @@ it.each([
 ])('wires an Astro project on %s, and undoes that', async (image, services) => {
   const files = { ...ASTRO, Dockerfile: `FROM ${image}\n` }
   const folder = project(files)
-  const done = await adopt(folder, YES)
+  const done = await adopt(folder, { ...YES, ...UNASKED })
   expect([done.adopted, idsOf(done).toSorted()]).toEqual([true, ['connection:harbour', 'variable:TIDE_KEY']])
   const after = filesOf(folder)
   expect(Object.keys(yamlOf(folder, 'docker-compose.override.yml').services)).toEqual(services)
@@ -55,7 +57,7 @@ it.each([
 
 it('adopts a hub that builds its dev server, and lists what the repository is missing', async () => {
   const folder = project(HUB)
-  const { status, text } = await plenumIn(folder, 'adopt', '--yes')
+  const { status, text } = await plenumIn(folder, 'adopt', '--yes', '--backend', 'plenum')
   expect([status, text.split('\n').length < 70], text).toEqual([0, true])
   const ending = text.slice(text.indexOf('\nAdopted.\n'))
   expect(ending).toContain('plenum adopt --dry-run --all')
@@ -223,7 +225,7 @@ it('writes no key to a .env that another service loads', async () => {
 it("keeps Astro's override file from applying to a compose file next to it", async () => {
   const files = { ...ASTRO, 'docker-compose.yml': 'services:\n  warehouse: { image: "postgres:16" }\n' }
   const folder = project(files)
-  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect((await adopt(folder, { ...QUICK, ...UNASKED })).adopted).toBe(true)
   expect(filesOf(folder)['.env']).toContain('COMPOSE_FILE=docker-compose.yml\n')
   expect((await adopt(folder, QUICK)).status).toBe('unchanged')
   const shared = project({
@@ -275,7 +277,7 @@ it('does not wire an image that may lack the provider until the user specifies i
     [],
     'plenum adopt --allow-dirty --skip proof --provider VERSION',
   ])
-  expect((await adopt(folder, { ...QUICK, provider: '4.5.0' })).adopted).toBe(true)
+  expect((await adopt(folder, { ...QUICK, ...UNASKED, provider: '4.5.0' })).adopted).toBe(true)
   expect(yamlOf(folder, 'plenum.yaml').airflow.provider).toBe('4.5.0')
   expect(await adopt(folder, QUICK)).toMatchObject({ adopted: true, status: 'unchanged' })
 })

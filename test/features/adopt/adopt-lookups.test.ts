@@ -52,8 +52,7 @@ const TWO_SPELLINGS = [
   ['one literal and one lowercased id', 'Variable.get("TIDE_KEY"), Variable.get(os.getcwd().lower())'],
   ['two literals', 'Variable.get("Tide_Key"), Variable.get("tide_key")'],
 ]
-/** A task that may lose PYTHONPATH leaves Airflow with the provider's class. */
-const WITH_PROVIDER = { ...BASE, 'dags/sudo.py': dagWith('dict(run_as_user="miner")') }
+const WITH_PROVIDER = { backend: 'provider' }
 
 it.each(TWO_SPELLINGS)('moves one marked entry for code with %s', async (_, code) => {
   const folder = project({ ...BASE, 'dags/pit.py': dagWith(code) })
@@ -67,16 +66,16 @@ it.each(TWO_SPELLINGS)('moves one marked entry for code with %s', async (_, code
 
 it("says that Vault is case-sensitive only with the provider's class", async () => {
   expect(JSON.stringify(await adopt(project(BASE), DRY))).not.toContain('Vault is case-sensitive')
-  expect(JSON.stringify(await adopt(project(WITH_PROVIDER), DRY))).toContain('Vault is case-sensitive')
+  expect(JSON.stringify(await adopt(project(BASE), { ...DRY, ...WITH_PROVIDER }))).toContain('Vault is case-sensitive')
 })
 
 it.each(TWO_SPELLINGS)("keeps the variable for code with %s and the provider's class", async (_, code) => {
-  const folder = project({ ...WITH_PROVIDER, 'dags/pit.py': dagWith(code) })
-  const done = await adopt(folder, DRY)
+  const folder = project({ ...BASE, 'dags/pit.py': dagWith(code) })
+  const done = await adopt(folder, { ...DRY, ...WITH_PROVIDER })
   expect(idsOf(done)).toEqual([])
   expect(done.files.find(({ path }) => path === 'plenum.yaml')?.diff).toContain('AIRFLOW_VAR_TIDE_KEY: ')
   expect(done.secrets?.moved).toEqual(['AIRFLOW_VAR_TIDE_KEY'])
-  await adopt(folder, QUICK)
+  await adopt(folder, { ...QUICK, ...WITH_PROVIDER })
   expect(filesOf(folder)['.env']).toBe(BASE['.env'])
 })
 

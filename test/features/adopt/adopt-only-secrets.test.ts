@@ -232,6 +232,7 @@ it('ends with a summary of one screen', async () => {
     project({ ...HUB, 'dags/many.py': dagWith(lookups) }),
     'adopt',
     '--yes',
+    '--backend=plenum',
     '--skip',
     'database',
   )

@@ -34,6 +34,7 @@ it("raises no alarm in an earlier release's project, and upgrades it only with -
 
 it('says that Airflow before 2.6.2 cannot wait', async () => {
   const folder = project({ ...SMALL, 'compose.yaml': SMALL['compose.yaml'].replace('3.4.1', '2.5.3') })
-  const { remarks } = await adopt(folder, { ...EMBEDDED, dryRun: true })
+  expect((await adopt(folder, { ...EMBEDDED, dryRun: true })).wouldStop).toBe(true)
+  const { remarks } = await adopt(folder, { ...EMBEDDED, dryRun: true, backend: 'provider' })
   expect(remarks).toContainEqual({ where: 'Airflow', text: expect.stringContaining('2.6.2') })
 })

@@ -96,7 +96,7 @@ it("says what saving needs in a hub that keeps the provider's backend", async ()
   const folder = project(filesWith('command: api-server'))
   await adopt(folder, QUICK)
   const earlier = parse(filesOf(folder)['plenum.yaml'])
-  delete earlier.airflow.backend
+  earlier.airflow.backend = 'provider'
   delete earlier.environments.dev.airflow_writes
   writeFileSync(join(folder, 'plenum.yaml'), stringify(earlier))
   const again = await adopt(folder, { ...QUICK, allowDirty: true })

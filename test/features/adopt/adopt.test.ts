@@ -193,7 +193,9 @@ it('wires a chart to an external Vault, but not while that Vault has a different
   await expect(adopt(folder, YES)).rejects.toMatchObject({ code: 'adopt-not-in-vault' })
   expect(filesOf(folder)).toEqual(files)
   expect(await adopt(folder, { ...YES, overwrite: true })).toMatchObject({ adopted: false, left: [{ kind: 'wiring' }] })
-  expect(filesOf(folder)['values.yaml']).toMatch(/backend_kwargs_cmd: cat \/var\/run\/plenum\/[^]*name: plenum-airflow/)
+  expect(filesOf(folder)['values.plenum.yaml']).toContain('backend_kwargs_cmd: cat /var/run/plenum/')
+  expect(filesOf(folder)['values.yaml']).toContain('name: plenum-airflow')
+  expect(filesOf(folder)['plenum.yaml']).toContain('backend: plenum')
   expect((await adopt(folder, YES)).status).toBe('unchanged')
 })
 

@@ -50,7 +50,7 @@ it('agree on the services that run Airflow', async () => {
   // Doctor lists a service once for each file that defines it.
   expect(airflowIn(facts.services).toSorted()).toEqual([...expected, 'split'])
   expect(airflowIn(containersAround([join(folder, '.env')], YES)())).toEqual(expected)
-  await adopt(folder, { ...YES, skip: ['proof'], provider: '4.3.0' })
+  await adopt(folder, { ...YES, skip: ['proof'], provider: '4.3.0', backend: 'plenum' })
   const { services } = parse(filesOf(folder)['compose.yaml'] ?? '', { merge: true })
   const names = Object.keys(parse(FILES['compose.yaml']).services)
   expect(names.filter((name) => JSON.stringify(services[name]).includes('/run/plenum'))).toEqual(expected)

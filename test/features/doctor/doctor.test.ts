@@ -334,7 +334,7 @@ describe('chart values', () => {
       'plenum.yaml': `version: 1
 hub: quay
 teams: apart
-airflow: { version: "3.3", provider: "4.8" }
+airflow: { version: "3.3", provider: "4.8", backend: provider }
 environments:
   dev:
     vault:

@@ -62,11 +62,31 @@ until grep -qFf "$0/secret_id" backend_kwargs.json; do sleep 0.1; done`
 })
 
 it.each([
-  ['plenum', BACKEND],
+  ['provider', BACKEND],
   ['wheel', PLENUM_BACKEND],
 ])('with %s, names %s where Airflow has no folder', async (choice, name) => {
   const hub = newHub(`backend: ${choice}`)
   for (const format of ['cfg', 'pod']) expect(await hub.config(format)).toContain(name)
+})
+
+it.for(['backend: plenum', ''])('with "%s", stops where Airflow has no folder', async (key) => {
+  const hub = newHub(key)
+  const file = join(hub.folder, 'plenum.yaml')
+  const more = `  prod: { vault: { address: "https://127.0.0.1:9", airflow_address: "https://vault.invalid" } }
+  own: { vault: { address: "https://127.0.0.1:9", prefix: own, airflow_auth: external } }
+projects:`
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8')
+      .replace('projects:', more)
+      .replace(/.*env_vars.*\n/, ''),
+  )
+  for (const words of ['cfg', 'pod', 'helm -e prod', 'patch -e prod', 'mwaa -e prod', 'env -e own'])
+    expect(await hub.plenum(['airflow', 'config', ...words.split(' '), '--trust']), words).toMatchObject({
+      status: 1,
+      out: '',
+      errors: expect.stringContaining('[airflow-needs-wheel]'),
+    })
 })
 
 it('lets a denied lookup go on only with team isolation', async () => {
@@ -77,7 +97,7 @@ it('lets a denied lookup go on only with team isolation', async () => {
 })
 
 it("reports a missing package once, unless the folder is an earlier release's", async () => {
-  const hub = newHub('')
+  const hub = newHub('backend: provider')
   await hub.up()
   rmSync(join(hub.role, 'plenum_airflow'), { recursive: true })
   const broken = await hub.plenum(['status'])
@@ -90,7 +110,6 @@ it("reports a missing package once, unless the folder is an earlier release's", 
   edit(join(hub.role, 'backend_kwargs.json'), /"proxies": \{[^}]*\},/)
   const released = await hub.plenum(['status', '--verbose'])
   expect(released.status, released.out).toBe(0)
-  expect(released.out).toContain('airflow.backend')
 })
 
 it('passes status with the package of an earlier release, and has no note once a backend is chosen', async () => {
@@ -105,7 +124,7 @@ it('passes status with the package of an earlier release, and has no note once a
 })
 
 it("gives the agent's clients a folder without the login, which an earlier release did not write", async () => {
-  const hub = newHub('', '', 'agent: {}')
+  const hub = newHub('backend: provider', '', 'agent: {}')
   await hub.up()
   expect(pathAfter(await hub.config('env'), { PYTHONPATH: '/own' })).toBe(`${hub.role}/python:/own`)
   expect((await hub.plenum(['status'])).status).toBe(0)

@@ -29,7 +29,7 @@ async function newHub(edit = (text: string) => text) {
   const at = (path: string) => join(place.hub, path)
   const text = `version: 1
 hub: quay
-airflow: { version: "3.3", provider: "4.8", compose: true }
+airflow: { version: "3.3", provider: "4.8", backend: provider, compose: true }
 environments:
   dev: { vault: embedded, containers: true, listen: "127.0.0.2:${await freePort()}" }
   prod: { vault: { address: "${prod.address}" } }
@@ -119,7 +119,7 @@ it("sync copies the containers' database only to the environment that they read"
 
 it('warns of the saved rows only when the containers leave an environment that Airflow writes to', async () => {
   const { run } = await newHub((text) =>
-    text.replace('compose: true', '$&, backend: plenum').replace('containers: true', '$&, airflow_writes: true'),
+    text.replace('backend: provider', 'backend: plenum').replace('containers: true', '$&, airflow_writes: true'),
   )
   const warned = []
   for (const line of [DEV, PROD, `${PROD} --switch`, `${DEV} --switch`])
@@ -261,9 +261,7 @@ it('exports a file even if the data folder cannot be written', async () => {
 })
 
 const WRITING = (text: string) =>
-  text
-    .replace('compose: true', 'compose: true, backend: plenum')
-    .replace('containers: true', '$&, airflow_writes: true')
+  text.replace('backend: provider', 'backend: plenum').replace('containers: true', '$&, airflow_writes: true')
 const writerMount = (read: (path: string) => string) =>
   /"source":"(.+?)"/.exec(read('.plenum/compose/api-server (run plenum up).yaml'))?.[1]
 
@@ -316,7 +314,7 @@ it('lets the writing role reach only connections, and no revoked one', async () 
 
 it.each([
   ['team isolation', (text: string) => `${text}teams: apart\n`],
-  ['compose project', (text: string) => text.replace('compose: true, ', '')],
+  ['compose project', (text: string) => text.replace(', compose: true', '')],
   ['airflow.backend', (text: string) => text.replace(', backend: plenum', '')],
 ])('refuses airflow_writes, and names the %s', async (why, edit) => {
   const { run } = await newHub((text) => edit(WRITING(text)))

@@ -9,7 +9,7 @@ import { sitePackages } from '../../../core/kubernetes/pod-package.ts'
 import { envVarsOf } from '../../../hub/env-vars.ts'
 import { generatedFileOf } from '../model/chart/chart-layers.ts'
 import type { Reason } from '../model/env-moves.ts'
-import { type Item, rerunAdopt } from '../model/step.ts'
+import { backendRefusal, type Item, type NotWirable, rerunAdopt } from '../model/step.ts'
 import type { ChartOptions } from '../project/chart-release.ts'
 import type { Project } from '../project/project.ts'
 import type { Survey } from '../survey/survey.ts'
@@ -24,6 +24,8 @@ export interface PackageChoice {
   /** Why the pods get no package. */
   readonly reason: Reason | undefined
   readonly steps: readonly Item[]
+  /** Set if the pods need Plenum's backend from the package, but cannot get that. */
+  readonly refusal?: NotWirable
 }
 
 export const NO_PACKAGE: PackageChoice = {
@@ -41,10 +43,11 @@ export function choosePackage(
   survey: Survey,
   { updateRelease = false, wasWired }: Pick<ChartOptions, 'updateRelease'> & { readonly wasWired: boolean },
 ): PackageChoice {
-  const { hub, target } = survey.early
+  const { hub, target, lacksBackendKey } = survey.early
   const { backend } = hub.airflow
   const hasVariables = envVarsOf(hub, { kind: 'airflow' }).length > 0
-  const setsBackend = backend === undefined && (survey.hub.current === undefined || updateRelease)
+  const isEarlier = wasWired && survey.inPlace === undefined && survey.hub.current !== undefined
+  const setsBackend = lacksBackendKey === true && (updateRelease || !isEarlier)
   const file = generatedFileOf(project.deployment) ?? project.deployment.files.at(-1)
   const chosen = { file, setsBackend, offersUpdate: false, reason: undefined, steps: [] }
   if (target.chartValues !== undefined) return chosen
@@ -53,12 +56,12 @@ export function choosePackage(
     return without({ why: `with \`backend: ${backend}\`, adopt moves no environment variables` })
   const why = obstacle(project, survey)
   if (why !== undefined) {
-    const lacks = backend === 'wheel' ? 'no `env_vars`' : `neither Plenum's backend nor \`env_vars\``
-    const text = `Pods get ${lacks}, because ${why}. See docs/reference/kubernetes.md#plenums-package-in-the-pods`
+    if (lacksBackendKey === true ? setsBackend : backend === 'plenum')
+      return { ...without({ why }), refusal: backendRefusal(why, hub.airflow.version) }
+    const text = `Pods do not get Plenum's package, because ${why}. See docs/reference/kubernetes.md#plenums-package-in-the-pods`
     return without({ why }, ['notes', 'wiring', text])
   }
-  const isEarlier = wasWired && survey.inPlace === undefined && survey.hub.current !== undefined
-  if (updateRelease || (!isEarlier && (backend !== undefined || setsBackend || hasVariables))) return chosen
+  if (updateRelease || !isEarlier) return chosen
   const text = `The pods have the provider's secrets backend and no \`env_vars\`. ${UNGUARDED}. To give them Plenum's backend and the variables, run`
   const reason = { why: 'the pods get no variables from Vault yet', todo: `run ${plenum('adopt --update-release')}` }
   return { ...without(reason, ['notes', 'wiring', text, rerunAdopt('--update-release')]), offersUpdate: true }

@@ -147,6 +147,7 @@ export async function connectChart(
         `${foreign.where} configures another secrets backend. Import its secrets, then remove that setting`,
         [...importCommands(survey.facts, deployment, survey.oldKwargs), rerunAdopt()],
       )
+    if (options.packaging.refusal !== undefined) throw options.packaging.refusal
     record.draft()
     if (settings.length === 0) provideForTasks(project, survey, options)
     // A task's requirements are deployed with the DAGs, so they need no new image.

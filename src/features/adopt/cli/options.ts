@@ -63,6 +63,10 @@ export const ADOPT_OPTIONS = {
     'for a chart: remove the old values and database rows, if the running pods read from Vault; uses kubectl (not implied by --yes)',
   '--airflow-version <version>': "the Airflow version, if the project's files do not specify it",
   '--provider <version>': "version of the HashiCorp provider already installed in Airflow's image",
+  '--backend <kind>': {
+    help: "set airflow.backend: `wheel` if you install Plenum's secrets backend yourself (`provider` gives tasks old values during an outage)",
+    choices: ['plenum', 'wheel', 'provider'],
+  },
   '--airflow <python>': 'load the DAGs with this Python (default: the active venv, if it has Airflow)',
   // Internal: `credentials join --compose` runs this as the clone's user.
   '--answer-join': { help: '', hidden: true },
@@ -78,6 +82,7 @@ export const ADOPT_OPTIONS = {
       'removeOld',
       'airflowService',
       'updateRelease',
+      'backend',
     ],
   },
 } as const

@@ -1,4 +1,5 @@
 /** An item in the list of notes and remaining steps that adopt prints at the end. Never contains a secret value. */
+import { readsKwargsCommand } from '../../../airflow/settings.ts'
 import { NotEditable } from '../../../hub/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { abridged } from '../../../base/text/plural.ts'
@@ -54,6 +55,19 @@ export class NotWirable extends NotEditable {
     super(message)
     this.commands = commands
   }
+}
+
+/** The refusal if Plenum cannot put its backend on Airflow's PYTHONPATH. */
+export function backendRefusal(why: string, airflowVersion: string): NotWirable {
+  const text = `Plenum cannot deliver its secrets backend, because ${why}`
+  return readsKwargsCommand(airflowVersion)
+    ? new NotWirable(
+        `${text}. Install the wheel plenum-airflow for every Airflow process (docs/reference/secrets-backend.md)`,
+        [rerunAdopt('--backend wheel')],
+      )
+    : new NotWirable(`${text}. Upgrade it, or accept old values during an outage with --backend provider`, [
+        rerunAdopt(),
+      ])
 }
 
 /** The error with which `--remove-old` stops. */

@@ -1,4 +1,5 @@
 /** The notes of an adoption that leaves Airflow's settings and login as they are. Pure. */
+import { PLENUM_BACKEND } from '../../../airflow/settings.ts'
 import type { Plan } from '../../../core/plan/index.ts'
 import { accessOf, centralReader, roleOf } from '../../../hub/index.ts'
 import { caselessKey } from '../../../sources/clean-up/index.ts'
@@ -53,12 +54,8 @@ export function* keptLoginNotes(planned: Planned, inPlace: DeclaredInPlace): Gen
   const missing = someOf(planned.survey.valueless.map(({ id }) => id))
   if (missing !== '') yield ['notes', 'value', `plenum.yaml declares entries that this Vault lacks: ${missing}`]
   yield* otherValues(planned, unread)
-  if (hub.airflow.backend !== 'wheel')
-    yield [
-      'notes',
-      'wiring',
-      "With the provider's secrets backend, a task gets an old value or a default while Vault is down. To fail the task instead, install Plenum's backend as a wheel (docs/reference/secrets-backend.md)",
-    ]
+  if (hub.airflow.backend === 'wheel')
+    yield ['notes', 'wiring', `Once the wheel is installed, set Airflow's [secrets] backend to ${PLENUM_BACKEND}`]
 }
 
 /** These files may be a laptop's. In Vault, their values would override the ones that production has. */

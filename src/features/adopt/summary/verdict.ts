@@ -119,6 +119,7 @@ function repeated(items: readonly Item[], options: PlanOptions): (command: Sugge
     ...except.map((pattern) => `--except ${shellQuote(pattern)}`),
     ...(wired === true ? ['--wired'] : []),
     ...(options.updateRelease === true ? ['--update-release'] : []),
+    ...(options.backend === undefined ? [] : [`--backend ${options.backend}`]),
     ...(usesKubectl(options) ? ['--kubectl'] : []),
     ...file.map((path) => `--file ${shellQuote(path)}`),
     ...airflowService.map((name) => `--airflow-service ${shellQuote(name)}`),

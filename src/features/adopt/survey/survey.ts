@@ -57,6 +57,7 @@ import { backendsOf, findInPlace } from './find-in-place.ts'
 import { withInPlace } from '../in-place/model/choice.ts'
 import { readEntryOrNothing, requireOwnVault } from '../store/own-vault.ts'
 import { homesIn, hasStore, newStoreName } from '../../../core/runtime/store-location.ts'
+import { requireNoCopiedBackend } from '../../../core/runtime/backend-choice.ts'
 import { runPath } from '../../../core/runtime/run-folder.ts'
 import { readingOfSecrets } from './secret-variables.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
@@ -69,7 +70,7 @@ export interface SurveyOptions
     Omit<ChartOptions, 'airflowVersion'>,
     Pick<
       ImportOptions,
-      'environment' | 'processEnv' | 'consent' | 'except' | 'prefer' | 'airflowVersion' | 'provider'
+      'environment' | 'processEnv' | 'consent' | 'except' | 'prefer' | 'airflowVersion' | 'provider' | 'backend'
     > {
   /** The compose files or chart values files that start Airflow, in `-f` order. Default: detected automatically. */
   readonly file?: readonly string[] | undefined
@@ -133,6 +134,8 @@ export interface Survey {
 export const UNKNOWN: Sensitive<JsonObject> = sensitive({ unknown: true })
 
 const SKIPPED: Reason = { why: 'you passed --skip proof', todo: 'run adopt again without it' }
+const WITH_WHEEL =
+  'install the wheel plenum-airflow for every Airflow process, and add --backend wheel (docs/reference/secrets-backend.md)'
 const UNCHANGED: Reason = { why: 'its settings do not change' }
 
 /** An Airflow that keeps its login is left as it is. Only plenum.yaml and the hub's policies and roles are written. */
@@ -211,6 +214,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const early = hub.declaring([], 'trial').hub
   if (isChart) validateChartOptions(first, early, hub, options)
   requireOwnVault(early)
+  if (inPlace?.keepsLogin === true && inPlace.isNewHub)
+    requireNoCopiedBackend(early, 'an Airflow that keeps its own settings', WITH_WHEEL)
   if (options.wired === true) requireReachableVault(deployment, { facts: inFiles, early })
   const open = (): Project =>
     new Project(path, deployment, options, options.airflowVersion ?? early.hub.airflow.version).supply(closed)

@@ -1,50 +1,72 @@
 /**
- * Decides whether an adopted Airflow gets Plenum's secrets backend. Airflow does not start if it cannot import that, so
- * any doubt about PYTHONPATH leaves it with the provider's.
+ * Decides whether adopt can give Airflow Plenum's secrets backend. Airflow does not start if it cannot import that, so
+ * any doubt about PYTHONPATH stops the adoption.
  */
 import { PLENUM_BACKEND, readsKwargsCommand } from '../../../airflow/settings.ts'
-import { withBackend, withoutCopiedBackend } from '../../../core/credentials/airflow-files.ts'
+import { withBackend } from '../../../core/runtime/backend-choice.ts'
 import { setValue } from '../../../hub/index.ts'
 import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
 import { type Container, decodeText } from '../../../sources/read/index.ts'
 import { hasModule } from '../env/env-edits.ts'
 import { replacerOfPythonPath } from '../env/env-reasons.ts'
+import { backendRefusal, type NotWirable } from '../model/step.ts'
 import type { Project } from '../project/project.ts'
 import type { VaultRoute } from './reach-vault.ts'
 import type { Survey } from '../survey/survey.ts'
 
-/** Returns the route with the hub whose settings Airflow gets. Only a new plenum.yaml gets the key. */
-export function withChosenBackend(project: Project, survey: Survey, route: VaultRoute): VaultRoute {
-  const { backend, version } = route.hub.hub.airflow
-  const isNew = survey.hub.current === undefined
-  if (!(isNew || backend === 'plenum') || !readsKwargsCommand(version)) return route
-  const why = obstacle(project, survey, isNew)
-  if (why !== undefined) {
-    const text = `keeps the provider's secrets backend, because ${why}. See docs/reference/secrets-backend.md`
+/** Returns the route with the hub whose settings Airflow gets. */
+export function withChosenBackend(
+  project: Project,
+  survey: Survey,
+  route: VaultRoute,
+  wasWired: boolean,
+): VaultRoute & { readonly refusal?: NotWirable } {
+  const { hub, lacksBackendKey } = route.hub
+  const { backend, version } = hub.airflow
+  if (backend === 'wheel' || backend === 'provider') return route
+  const hasClass = project
+    .airflow()
+    .some((one) => one.environment.get('AIRFLOW__SECRETS__BACKEND')?.reveal() === PLENUM_BACKEND)
+  const why = hasClass ? undefined : obstacle(project, survey, version)
+  const isInUse = wasWired || (backend === undefined && project.deployment.kind === 'elsewhere')
+  // The trial reverts the edits unless the containers import the class.
+  const isTried = why === undefined && project.hasContainers && survey.observed.unasked === undefined
+  if (lacksBackendKey === true && isInUse && !hasClass && !isTried) {
+    const because = why ?? survey.observed.unasked?.why ?? 'adopt cannot ask it'
+    const text = `keeps its secrets backend, because ${because}. See docs/reference/secrets-backend.md#switch-an-existing-hub`
     project.draft.remarks.push({ where: 'Airflow', text })
-    return { ...route, hub: withoutCopiedBackend(route.hub) }
+    return { ...route, hub: withBackend(route.hub, undefined) }
   }
+  if (why !== undefined) return { ...route, refusal: backendRefusal(why, version) }
+  if (lacksBackendKey !== true) return route
   const declare = (text: string): string => setValue(route.declare(text), ['airflow', 'backend'], 'plenum')
-  return isNew ? { ...route, hub: withBackend(route.hub, 'plenum'), declare } : route
+  return { ...route, hub: withBackend(route.hub, 'plenum'), declare }
 }
 
 /** sudo drops PYTHONPATH, and a task may set its own for a virtualenv. */
 const LOSES_PYTHON_PATH = /\brun_as_user\b|\benv_vars\b[^)]{0,500}["']PYTHONPATH["']/
 
-function obstacle(project: Project, survey: Survey, isNew: boolean): string | undefined {
-  const services = project.airflow()
+function obstacle(project: Project, survey: Survey, version: string): string | undefined {
+  if (!readsKwargsCommand(version)) return 'Airflow is older than 2.6.2'
   if (project.deployment.kind === 'cfg') return 'airflow.cfg cannot set PYTHONPATH'
-  if (services.some((one) => one.environment.get('AIRFLOW__SECRETS__BACKEND')?.reveal() === PLENUM_BACKEND))
-    return undefined
-  const code = readingCode(survey.code)
   const script = replacerOfPythonPath(project, survey)
   if (script !== undefined) return `${script} replaces PYTHONPATH`
-  // This is only a guess, which the user overrules by setting the key.
-  const task =
-    isNew && code.find(({ path, text }) => path.endsWith('.py') && LOSES_PYTHON_PATH.test(withoutComments(path, text)))
-  if (task) return `a task in ${task.path} may run without Airflow's PYTHONPATH`
-  const unknown = survey.observed.unasked && services.find((one) => !hasModule(one) && !showsPythonPath(one))
-  return unknown && `the image of ${unknown.name} could not be asked for its PYTHONPATH`
+  // The rest are only doubts, which the user overrules once, with --backend.
+  if (survey.importOptions.backend !== undefined || (!project.hasContainers && survey.hub.current)) return undefined
+  const task = readingCode(survey.code).find(
+    ({ path, text }) => path.endsWith('.py') && LOSES_PYTHON_PATH.test(withoutComments(path, text)),
+  )
+  if (task) return `a task in ${task.path} may run without Airflow's PYTHONPATH (if it has it, pass --backend plenum)`
+  const unknown = withUnknownPythonPath(project, survey)
+  return (
+    unknown &&
+    `the image of ${unknown.name} could not be asked for its PYTHONPATH: ${survey.observed.unasked?.why} (if it sets none, pass --backend plenum)`
+  )
+}
+
+/** Returns a service whose image may set a PYTHONPATH that the compose file would replace. */
+export function withUnknownPythonPath(project: Project, { observed }: Survey): Container | undefined {
+  return observed.unasked && project.airflow().find((one) => !hasModule(one) && !showsPythonPath(one))
 }
 
 /** These base images set none. */

@@ -32,7 +32,7 @@ import { mayBeTracked } from '../../../core/entries/env-files.ts'
 import { isLoopback } from '../../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
-import { withChosenBackend } from './choose-backend.ts'
+import { withChosenBackend, withUnknownPythonPath } from './choose-backend.ts'
 import { extendPythonPath, hasModule } from '../env/env-edits.ts'
 import { pythonPathOf } from '../model/observed.ts'
 import { wireWithWaiting } from './waiting.ts'
@@ -78,13 +78,14 @@ export async function connect(
 ): Promise<Connection | NotEditable> {
   const { draft, deployment } = project
   const compose = project.composeCommand(survey.observed.envFiles)
-  const route = withChosenBackend(project, survey, await routeToVault(project, survey.early, options, compose))
+  const wasWired = processesOf(project, survey.stores).every(({ readsHub }) => readsHub)
+  const toVault = await routeToVault(project, survey.early, options, compose)
+  const { refusal: undeliverable, ...route } = withChosenBackend(project, survey, toVault, wasWired)
   requireSameEnvironment(project, route)
   const way = withChosenLayout(project, route, options.vault !== undefined)
   const { keys, endpoint, hub } = way
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
   const place = { address: survey.inPlace?.url ?? endpoint.airflowAddress ?? endpoint.address, vault: hub.hub.vault }
-  const wasWired = processesOf(project, survey.stores).every(({ readsHub }) => readsHub)
   const isRun = deployment.kind === 'elsewhere'
   const refusal = draft.refusalOf('wiring', () => {
     requireUnmanaged(deployment, survey)
@@ -118,7 +119,8 @@ export async function connect(
         text: `must be started with ${plenum('run')}, or it cannot read the values after they move to Vault`,
       })
     const services = project.airflow()
-    if (pythonPath && [...reader.settings.values()].includes(PLENUM_BACKEND) && !services.every(hasModule))
+    const mayExtend = hub.hub.airflow.backend === 'plenum' || withUnknownPythonPath(project, survey) === undefined
+    if (pythonPath && mayExtend && [...reader.settings.values()].includes(PLENUM_BACKEND) && !services.every(hasModule))
       extendPythonPath(project, escaped(pythonPath), (one) => pythonPathOf(survey.observed, one, services))
     if (keys !== undefined) draft.setVariable(OLD_KEYS_VARIABLE, keys)
     if (
@@ -131,6 +133,7 @@ export async function connect(
         text: `this file is tracked by git; do not commit the variable ${OLD_KEYS_VARIABLE}, because it contains a path that is specific to this machine`,
       })
     if (!wasWired) provide(project, survey, options)
+    if (undeliverable !== undefined) throw undeliverable
     checkMounts(project, wiring.airflow, hub.run.path, keys ?? hub.config.path)
     const unwired = processesOf(project, survey.stores).find(({ readsHub }) => !readsHub)
     if (project.hasContainers && role.login === undefined && unwired !== undefined)

@@ -2,6 +2,7 @@
  * `plenum airflow config`: prints the [secrets] settings for this Airflow version, provider and environment. The output
  * contains no secrets.
  */
+import { requireNoCopiedBackend } from '../../../core/runtime/backend-choice.ts'
 import { type AirflowConfigOptions, configureAirflow, wheelNotes } from '../airflow-config.ts'
 import { externalConfig, renderExternalConfig } from '../external-config.ts'
 import { configureManagedService } from '../managed-config.ts'
@@ -57,14 +58,15 @@ export async function airflowConfig(
 }
 
 /** The same in every format, because each would otherwise replace the login's settings. */
-function printExternalConfig({ hub }: OpenHub, role: HubRole, options: AirflowConfigFlags, screen: Screen): number {
+function printExternalConfig(open: OpenHub, role: HubRole, options: AirflowConfigFlags, screen: Screen): number {
   if (options.setup === true || (options.project ?? options.for) !== undefined)
     throw usageError(
       '--setup, --project and --for need a role for Airflow, which `airflow_auth: external` does not have',
     )
+  requireNoCopiedBackend(open, 'an Airflow that has its own settings')
   if (options.dryRun === true) return concludeDryRun(screen, [])
-  const config = externalConfig(hub, role)
-  for (const note of wheelNotes(hub, config.settings)) screen.say(note)
+  const config = externalConfig(open.hub, role)
+  for (const note of wheelNotes(open.hub)) screen.say(note)
   screen.verbatim(renderExternalConfig(config))
   screen.document(config)
   return 0

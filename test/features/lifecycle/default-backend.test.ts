@@ -1,0 +1,97 @@
+/** Tests which secrets backend a hub gets if plenum.yaml names none. test/airflow/switch-backend.test.ts has the switch. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { BACKEND, PLENUM_BACKEND } from '../../../src/airflow/settings.ts'
+import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { openTarget } from '../../support/target.helper.ts'
+
+usePlaces()
+let vault
+beforeAll(async () => void (vault = await openTarget()))
+afterAll(() => vault.close())
+
+function checkout(name, airflow = 'version: "3.3", provider: "4.8"', more = '') {
+  const place = newPlace()
+  const declare = (keys) =>
+    writeFileSync(
+      join(place.hub, 'plenum.yaml'),
+      `version: 1
+hub: ${name}
+airflow: { ${keys} }
+vault: { mount: ${name} }
+environments: { prod: { vault: { address: "${vault.address}" }${more} } }
+projects: { shop: { variables: { day: monday } } }
+`,
+    )
+  declare(airflow)
+  const run = (line) =>
+    plenum(place, ['--trust', ...line.split(' '), '-e', 'prod'], { env: { VAULT_TOKEN: vault.token } })
+  const settings = () => readFileSync(join(place.hub, '.plenum/airflow.prod.env'), 'utf8')
+  return {
+    declare,
+    settings,
+    async up() {
+      const { status, stderr } = await run('up --yes')
+      expect(status, stderr).toBe(0)
+      return /BACKEND=['"]?([\w.]+)/.exec(settings())?.[1]
+    },
+    async status() {
+      const { status, stdout } = await run('status --json')
+      return [status, JSON.parse(stdout).checks.flatMap(({ code, state }) => (state === 'problem' ? code : []))]
+    },
+  }
+}
+
+it("gives a hub that `import` creates Plenum's backend", async () => {
+  const place = newPlace()
+  const folder = join(place.home, 'bakery')
+  writeFileSync(join(place.home, 'old.env'), 'AIRFLOW_VAR_OVEN_TOKEN=made-up-4711\n')
+  mkdirSync(folder)
+  const args = ['import', 'env-file', join(place.home, 'old.env'), '--yes', '--port', '0', '--hub', folder]
+  const { status, stderr } = await plenum(place, args)
+  expect(status, stderr).toBe(0)
+  expect(parse(readFileSync(join(folder, 'plenum.yaml'), 'utf8')).airflow.backend).toBe('plenum')
+  expect(readFileSync(join(folder, '.plenum/airflow.env'), 'utf8')).toContain(PLENUM_BACKEND)
+})
+
+it.for([
+  ['AppRole', ''],
+  ['the agent', ', agent: {}'],
+])("gives a hand-written hub Plenum's backend on every machine, with %s", async ([kind, more]) => {
+  const name = vault.unique(`new${kind.length}`)
+  for (const hub of [checkout(name, undefined, more), checkout(name, undefined, more)]) {
+    expect(await hub.up()).toBe(PLENUM_BACKEND)
+    expect(await hub.status()).toEqual([0, []])
+  }
+})
+
+it('keeps the settings of a hub that was set up without it, on every machine, and fails `status`', async () => {
+  const name = vault.unique('old')
+  const first = checkout(name, 'version: "3.3", provider: "4.8", backend: provider')
+  await first.up()
+  expect(await first.status()).toEqual([0, []])
+  const before = first.settings()
+  first.declare('version: "3.3", provider: "4.8"')
+  const second = checkout(name)
+  for (const hub of [first, second]) {
+    expect(await hub.status()).toEqual([1, ['backend']])
+    expect(await hub.up()).toBe(BACKEND)
+    expect(await hub.status()).toEqual([1, ['backend']])
+  }
+  expect(first.settings()).toBe(before)
+
+  const sample = readFileSync(join(import.meta.dirname, '../../older-hubs/environment-1/with-backend.json'), 'utf8')
+  const data = { ...JSON.parse(sample), hub: name }
+  await vault.request('POST', `${name}/data/plenum/${name}/environment`, { body: { data } })
+  expect(await first.status()).toEqual([1, ['backend']])
+  expect(await first.up()).toBe(PLENUM_BACKEND)
+  expect(await first.status()).toEqual([0, []])
+})
+
+it('fails `status` for an Airflow that is too old for it', async () => {
+  const hub = checkout(vault.unique('aged'), 'version: "2.5", provider: "3.3"')
+  expect(await hub.up()).toBe(BACKEND)
+  expect(await hub.status()).toEqual([1, ['backend']])
+})
