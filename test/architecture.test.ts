@@ -112,7 +112,7 @@ const TABLE = parseTable({
   'core/plan': 'airflow hub',
   'core/probe': 'airflow base/system core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
-    'airflow base/system core/admin core/apply core/audit-log core/credentials core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/verify core/workloads hub vault node:crypto node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/credentials core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/verify core/workloads hub vault node:crypto node:path zod',
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':

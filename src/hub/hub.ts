@@ -71,6 +71,8 @@ export interface DeclaredEntry {
   readonly isFernetKey?: true
   /** The variables under the project's `env_vars` that take their value from this entry. Default: none. */
   readonly envVars?: readonly EnvVar[]
+  /** The IDs that `renamed` leads to this entry from. No entry of its kind is declared with one. Default: none. */
+  readonly formerIds?: readonly string[]
   readonly at: Position
   /** The current environment's override of this entry, if any. It is already applied to `fields`. */
   readonly override?: Override

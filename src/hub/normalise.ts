@@ -20,6 +20,7 @@ import { overridesLocation } from './overrides.ts'
 import { platformLogin, teamLogins } from './access/platform-login.ts'
 import { parsePort } from './port.ts'
 import { readEnvVars, withEnvVars } from './read-env-vars.ts'
+import { readRenames } from './read-renames.ts'
 import { readDeclaredTest } from './declared-test.ts'
 import { isRotationRule, readRotationRule } from './rotation-rule.ts'
 import { readSharedVariable, sharingOf } from './sharing.ts'
@@ -137,8 +138,17 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
   })
   const placed = hub.prefix === undefined ? read : withSources(read, (path) => translatePath(path, declared, hub))
   const pointed = written.teams === undefined ? placed : pointingAtOriginals(hub, placed)
-  const listed = readEnvVars(written, { ...hub, entries: pointed.map(({ entry }) => entry) }, document)
-  const entries = pointed.map((one) => {
+  const renamed = readRenames(
+    written,
+    pointed.map(({ entry }) => entry),
+    document,
+  )
+  const named = pointed.map((one) => {
+    const formerIds = renamed.get(one.entry)
+    return formerIds === undefined ? one : { ...one, entry: { ...one.entry, formerIds } }
+  })
+  const listed = readEnvVars(written, { ...hub, entries: named.map(({ entry }) => entry) }, document)
+  const entries = named.map((one) => {
     const envVars = listed.get(one.entry)
     return envVars === undefined ? one : { ...one, entry: withEnvVars(one.entry, envVars) }
   })

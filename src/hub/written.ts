@@ -4,6 +4,7 @@
  */
 import type { AgentRule } from './schema/agent-schema.ts'
 import type { MaintenanceSettings } from './schema/maintenance-schema.ts'
+import type { WrittenRenames } from './schema/renamed-schema.ts'
 import type { WrittenEnvVar } from './schema/env-vars-schema.ts'
 import type { AirflowLocation } from './schema/location-schema.ts'
 import type { AllowList, Hub, Pipeline } from './hub.ts'
@@ -59,6 +60,7 @@ export interface WrittenProject {
   readonly variables?: Readonly<Record<string, Json>> | undefined
   readonly secrets?: Readonly<Record<string, WrittenSecret>> | undefined
   readonly env_vars?: Readonly<Record<string, WrittenEnvVar>> | undefined
+  readonly renamed?: WrittenRenames | undefined
 }
 
 /** A credential that Plenum must read before it can connect to Vault. */

@@ -60,18 +60,10 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
       askAdministrator(),
       'administrator-needed',
     )
-  const removal = plan.drifted.find(({ held }) => held !== undefined)?.held
-  if (removal !== undefined)
-    screen.fail(
-      'some removals were skipped because this checkout lacks the newest applied commit',
-      removal.hint,
-      'plan-drifted',
-    )
   if (
     !reportSkippedProjects(plan, screen) &&
     hasUnappliedFindings({
       ...plan,
-      drifted: plan.drifted.filter(({ held }) => held === undefined),
       blocked: plan.blocked.filter(({ hint }) => pending === 0 || hint !== askAdministrator()),
     })
   )

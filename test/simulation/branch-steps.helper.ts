@@ -65,6 +65,8 @@ function thereAndBack(context: Context): Action[] {
           : onOlder.orders?.(name, secret) === true,
       async after(ran, isDone) {
         await onOlder.after?.(ran, isDone)
+        if (isApplied && how === 'an older commit' && (ran.status === 0 || ran.writes.length > 0))
+          requireNone('ordered', ['a checkout that is behind was not refused before its first write'])
         const mustRemove = isApplied && how !== 'an older commit' && ran.cutAt === undefined
         if (mustRemove && isServed()) requireNone('done', [`${how} did not remove the ${lacks} of ${GENERATED}`])
       },

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { parse, stringify } from 'yaml'
-import type { Declaration } from './hub.helper.ts'
+import { type Declaration, entriesOf, formerIds } from './hub.helper.ts'
 
 export interface Repository {
   head: Declaration
@@ -56,7 +56,8 @@ export class Checkout {
     const { head } = this.#repository
     if (isDeepStrictEqual(head, this.#base)) return false
     const merged = merge(this.#base, this.declaration, head) as Declaration
-    this.declaration = entryCount(merged) === entryCount(head) ? merged : head
+    const hasFormerId = entriesOf(merged).some(({ id }) => formerIds(merged).includes(id))
+    this.declaration = entryCount(merged) === entryCount(head) && !hasFormerId ? merged : head
     this.#base = head
     return true
   }

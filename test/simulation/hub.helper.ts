@@ -39,7 +39,7 @@ export type Fields = { shared?: boolean; share_with?: string[]; [field: string]:
 export interface Declaration {
   teams: 'apart' | 'moving' | 'together'
   environments: Record<string, { vault: 'embedded' | Record<string, unknown> }>
-  projects: Record<string, Partial<Record<Section, Record<string, Fields>>>>
+  projects: Record<string, Partial<Record<Section, Record<string, Fields>>> & { renamed?: { connections?: object } }>
   [key: string]: unknown
 }
 
@@ -151,4 +151,9 @@ export function nameAt(path: string): string {
 
 export function secretAt(path: string, data: Data | undefined): string | undefined {
   return data?.[SECRET_FIELDS[nameAt(path)] ?? '']
+}
+
+/** Returns the connection IDs that are listed under `renamed`. */
+export function formerIds({ projects }: Declaration): string[] {
+  return Object.values(projects).flatMap(({ renamed }) => Object.keys(renamed?.connections ?? {}))
 }

@@ -19,7 +19,8 @@ export const LAYOUT_STEPS: Readonly<Record<string, Kind>> = {
   rename: {
     weight: 4,
     writes: 7,
-    plan({ at, oracle, entry: chooseEntry }) {
+    plan(context) {
+      const { at, oracle, entry: chooseEntry, choose } = context
       const entry = chooseEntry(['broker', 'prices'])
       const newId = entry.id === entry.name ? entry.name + RENAMED : entry.name
       const rename = (environment: 'dev' | 'prod'): Action => {
@@ -44,7 +45,9 @@ export const LAYOUT_STEPS: Readonly<Record<string, Kind>> = {
           },
         }
       }
-      return [rename('prod'), rename('dev')]
+      return choose(['in each environment', 'by applying']) === 'by applying'
+        ? [{ ...rename('dev'), isPreparation: true }, applying(context, at, 'apply -e prod --yes')]
+        : [rename('prod'), rename('dev')]
     },
   },
 

@@ -19,7 +19,8 @@ export interface Change {
   /** Whether the command was explicitly asked to restore an earlier value of this entry. */
   readonly mayRevert: (name: string) => boolean
   readonly isCut: boolean
-  readonly isRename: boolean
+  /** Whether the command is a rename, or applies a plenum.yaml that lists this ID under `renamed`. */
+  readonly renames: (id: string) => boolean
   readonly isApply: boolean
   /**
    * The old values that are written temporarily while a version history is copied. Empty for commands that copy no
@@ -75,14 +76,14 @@ export class Values {
   }
 
   /** Returns the changes that nobody ordered. Copying, moving or undeleting a secret does not change it. */
-  #unordered(before: Contents, { orders, replacesId, wasRevoked, isRename }: Change): string[] {
+  #unordered(before: Contents, { orders, replacesId, wasRevoked, renames }: Change): string[] {
     const [old, now] = [servedIn(before), servedIn(this.contents)]
     const found: string[] = []
     for (const { path, id, name, secret } of now) {
       const isServed = old.some((one) => one.name === name && one.secret === secret)
       if (isServed || this.halfway.has(path) || orders(name, secret)) continue
       // A new ID gets a generated secret, and so does a removed entry that was revoked (docs/reference/entries.md).
-      const isFirst = !old.some((one) => one.id === id)
+      const isFirst = !old.some((one) => one.id === id) && !isMovedTo(before, name, renames)
       const removed = this.#removed.get(id)
       // A team must not get the secret that another team deleted.
       const isOwn = removed !== undefined && removed.project === projectAt(this.contents, path)
@@ -93,7 +94,7 @@ export class Values {
       if (now.some((one) => one.id === id)) continue
       if (!now.some((one) => one.name === name) && !orders(name, undefined) && !replacesId(id))
         found.push(`${path} has no secret any more`)
-      if (!isRename)
+      if (!renames(id))
         this.#removed.set(id, {
           project: projectAt(before, path),
           secrets: old.flatMap((one) => (one.id === id ? one.secret : [])),
@@ -103,9 +104,9 @@ export class Values {
     return found
   }
 
-  #comeBack(before: Contents, { mayRevert, orders, isCut, isRename, passing }: Change): string[] {
+  #comeBack(before: Contents, { mayRevert, orders, isCut, renames, passing }: Change): string[] {
     const [idsBefore, idsNow] = [liveIds(before), liveIds(this.contents)]
-    for (const id of idsBefore) if (isRename && !idsNow.has(id)) this.#formerIds.add(id)
+    for (const id of idsBefore) if (renames(id) && !idsNow.has(id)) this.#formerIds.add(id)
     const back: string[] = []
     const displaced: string[] = []
     const arrived: string[] = []
@@ -127,9 +128,9 @@ export class Values {
         this.halfway.set(path, now)
         continue
       }
-      // In an environment where the rename has not been run, applying the new ID creates a new entry
-      // (docs/guides/connections-and-variables.md).
-      const isNewEntry = !isRename && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
+      // An ID that `renamed` does not lead to is a new entry (docs/reference/plenum-yaml.md#renamed).
+      const isNewEntry =
+        !isMovedTo(before, nameAt(path), renames) && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
       // Once a value's versions have been pruned, Plenum remembers it only if it was revoked (docs/reference/entries.md#protection-against-old-values).
       const isKnown =
         this.revoked.has(now) || (secretsIn(before, nameAt(path)).includes(now) && !isUnreadable(before, path, now))
@@ -172,6 +173,13 @@ export class Values {
       this.#acknowledged.set(name, (this.#acknowledged.get(name) ?? new Map<string, number>()).set(textOf(live), 0))
     }
   }
+}
+
+/** Returns whether the entry has a value under an ID that the command renames. */
+function isMovedTo(before: Contents, name: string, renames: Change['renames']): boolean {
+  return servedIn(before).some(
+    (one) => one.name === name && renames(one.id) && !('plenum-copy-of' in (before.get(one.path)?.marks ?? {})),
+  )
 }
 
 /** Returns whether the marks show that an apply was interrupted while copying an entry to this path. */

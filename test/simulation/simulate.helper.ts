@@ -4,7 +4,7 @@ import { ADMINISTRATOR_STEPS } from './administrator-steps.helper.ts'
 import { AT_ONCE_STEP } from './at-once-step.helper.ts'
 import { BRANCH_STEPS } from './branch-steps.helper.ts'
 import { ENVIRONMENT_STEPS } from './environment-steps.helper.ts'
-import { CANARY, entriesOf, entryOf, idAt, nameAt } from './hub.helper.ts'
+import { CANARY, entriesOf, formerIds, entryOf, idAt, nameAt } from './hub.helper.ts'
 import { Oracle, requireNone, type Restoring, Violation } from './invariants.helper.ts'
 import { LAYOUT_STEPS } from './layout-steps.helper.ts'
 import type { Change } from './model.helper.ts'
@@ -235,7 +235,9 @@ class Run {
       wasRevoked: (name) => environment === 'prod' && access.wasRevoked(name),
       isCut,
       isApply: applies.length > 0,
-      isRename: own.some(({ line }) => line.startsWith('rename')),
+      renames: (id) =>
+        own.some(({ line }) => line.startsWith('rename')) ||
+        applies.some(({ at }) => formerIds(at.declaration).includes(id)),
       passing: new Set(passing),
     }
   }

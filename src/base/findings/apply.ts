@@ -14,8 +14,8 @@ export const APPLY = {
   },
   'apply-older-checkout': {
     happened:
-      'warning: this checkout lacks the newest applied commit, and does not declare everything that was applied',
-    fix: 'pull or merge that commit. To apply this checkout anyway, run `plenum apply --overwrite`',
+      'this checkout is behind what was applied, and would put old declarations back. `apply` and `up` write nothing, and other commands warn',
+    fix: 'run `git pull`, or merge the applied commit. To roll back, use `git revert`. If the commit was abandoned or rewritten, [supersede it](entries.md#applying-an-older-checkout)',
   },
   'revoked-values-unchecked': {
     happened:

@@ -170,6 +170,10 @@ export const HUB = {
       'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. Or a value only resembles a reference, such as `${NAME}`, which Plenum does not expand',
     fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#value-sources)). If the value is not a reference, use `{ literal: … }`',
   },
+  'hub-renamed': {
+    happened: 'an ID under `renamed` is declared again, or has two new IDs, so Plenum cannot tell whose value it has',
+    fix: 'use another ID, or apply the rename to every environment and then delete its line under `renamed`',
+  },
   'hub-same-path': {
     happened: 'two entries have the same path in Vault, so one would overwrite the other',
     fix: 'rename one of the entries, or remove the duplicate declaration',

@@ -19,6 +19,8 @@ export type GitCommand =
   | 'log'
   | 'ls-files'
   | 'ls-remote'
+  | 'ls-tree'
+  | 'merge-base'
   | 'remote'
   | 'rev-parse'
   | 'status'

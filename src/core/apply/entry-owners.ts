@@ -97,6 +97,20 @@ export class EntryOwners {
     return applied === undefined || (await this.#runsAsOperator()) ? undefined : { ...kept, mayBeGivenUp: true }
   }
 
+  /**
+   * Checks whether `old`, which is stored under a former ID of `entry`, belongs to another team or application. Any
+   * project's file can name any former ID, so only the `operator` role can move such an entry.
+   * @throws {VaultError}
+   */
+  async isForeign(entry: DesiredEntry, old: ActualEntry): Promise<boolean> {
+    const { hub, handOver } = this.#options
+    if (handOver?.has(entry.address) === true) return false
+    const folder = old.kind === 'secret' ? idOf(old.address).split('/')[0] : old.team
+    const team = folder ?? this.#teamInCommonFolder(old)
+    if (team !== undefined && team !== vaultNameOf(hub, entry.metadata[PROJECT] ?? '')) return true
+    return folder === undefined && !old.managed && (await this.#outsider(old)) !== undefined
+  }
+
   /** Decides who owns an entry that is stored outside the team folders and has none of this hub's custom metadata. */
   async #outsider({ path }: ActualEntry): Promise<ActualEntry['keptBy']> {
     const { hub, signal } = this.#options

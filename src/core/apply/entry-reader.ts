@@ -81,7 +81,7 @@ export class EntryReader {
       read.kind === 'deleted'
         ? { deleted: true, isRestorable: !read.destroyed, fields: new Map(), changedAt: read.changedAt, ...common }
         : {
-            digest: this.#digest(read),
+            digest: this.#digest(read, entry.formerIds !== undefined),
             deleted: false,
             fields: this.#fingerprints(entry, read.data),
             changedAt: read.createdAt,
@@ -112,11 +112,16 @@ export class EntryReader {
     return entry
   }
 
+  /** Reads the entry at a path of a former ID, whichever project it belongs to. */
+  former(path: string): Promise<ActualEntry | undefined> {
+    return this.#stranger(path, true)
+  }
+
   /**
    * Reads the metadata of an undeclared entry to find its owner. If Plenum manages the entry, the plan may have to
    * delete it. In that case, this method also checks whether the newest version is already deleted.
    */
-  async #stranger(path: string): Promise<ActualEntry | undefined> {
+  async #stranger(path: string, isRenamed = false): Promise<ActualEntry | undefined> {
     const { hub, signal } = this.#options
     const located = locate(this.#options.places, path)
     const read = await readSecretVersions(this.#client, hub.vault.mount, path, signal)
@@ -125,7 +130,7 @@ export class EntryReader {
     const metadata = read.customMetadata
     const managed = isMarkedFor(metadata, hub.name)
     const project = projectIn(this.#options)
-    if (project !== undefined && !isOfProject(hub, project, path, metadata)) return undefined
+    if (!isRenamed && project !== undefined && !isOfProject(hub, project, path, metadata)) return undefined
     const secret = managed ? await readSecret(this.#client, hub.vault.mount, path, { signal }) : undefined
     if (secret?.kind === 'absent') return undefined
     if (secret?.kind === 'found') this.#options.onValue?.(path, secret.data)
@@ -135,7 +140,7 @@ export class EntryReader {
     const deleted = secret?.kind === 'deleted'
     const address = addressOf(kind, id)
     const belongs = this.#options.hasTeams && !isGone ? belongingOf(hub, located, metadata) : undefined
-    const digest = secret && this.#digest(secret)
+    const digest = secret && this.#digest(secret, isRenamed)
     return {
       kind,
       address,
@@ -155,8 +160,9 @@ export class EntryReader {
     }
   }
 
-  #digest(read: SecretRead): Fingerprint | undefined {
-    return this.#options.hasTeams && read.kind === 'found' ? fingerprint(read.data, this.#options.key) : undefined
+  #digest(read: SecretRead, isRenamed: boolean): Fingerprint | undefined {
+    const { hasTeams, key } = this.#options
+    return (hasTeams || isRenamed) && read.kind === 'found' ? fingerprint(read.data, key) : undefined
   }
 
   #fingerprints({ kind, external, fields }: DesiredEntry, data: SecretData): Map<string, Fingerprint> {

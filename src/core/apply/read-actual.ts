@@ -13,7 +13,6 @@ import { folderOfPolicy, type Hub, type HubAccess, mountOfBranchPolicy, teamFold
 import { type Actual, type ActualSettings, addressOf, idOf } from '../plan/index.ts'
 import { type AuthMountInfo, type MountInfo, readMount, readMounts, type VaultClient } from '../../vault/index.ts'
 import { authAt } from './find-auth-method.ts'
-import { EntryOwners } from './entry-owners.ts'
 import { Hidden, unlessDenied } from './unreadable.ts'
 import { readPolicies, readRoles } from './read-access.ts'
 import { readForeignMethods } from './read-foreign-methods.ts'
@@ -44,8 +43,7 @@ export async function readActual(client: VaultClient, options: ReadActualOptions
   // that they left in Vault.
   const former = policies.flatMap(({ address, managed }) => (managed ? (folderOfPolicy(hub, idOf(address)) ?? []) : []))
   const teams = [...new Set([...teamFolders(hub), ...former])]
-  const keepers = new EntryOwners(client, policies, options)
-  const entries = mayHaveEntries ? await readEntries(client, hidden, { teams, keepers }, options) : []
+  const entries = mayHaveEntries ? await readEntries(client, hidden, { teams, policies }, options) : []
   const methods = [...authSettings(access, auth), ...foreign.found]
   const settings = [...mountSettings(hub, mount), ...methods, ...policies, ...roles.flat()]
   return [...settings, ...entries, ...hidden.found()]

@@ -9,22 +9,24 @@
  * owners. It never reads other projects' entries, although it sees their names in folder listings unless the hub uses
  * `teams: apart`.
  */
+import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { foldersOfProject } from '../../hub/index.ts'
-import { type Actual, type Address, addressOf, type DesiredEntry, isEntry } from '../plan/index.ts'
+import { type Actual, type ActualSettings, type Address, addressOf, type DesiredEntry, isEntry } from '../plan/index.ts'
 import { listAllSecrets, type VaultClient } from '../../vault/index.ts'
 import { EntryReader, projectIn } from './entry-reader.ts'
-import type { EntryOwners } from './entry-owners.ts'
+import { EntryOwners } from './entry-owners.ts'
 import type { Hidden } from './unreadable.ts'
 import { locate, entryFoldersOf } from './locate.ts'
 import type { ReadActualOptions } from './read-options.ts'
+import { storedAddress, withRenames } from './read-renames.ts'
 import { SourceTracker } from './sourced-fields.ts'
 
 /** Reads the actual state of the entries. `teams` lists the team folder names, including those of removed teams. */
 export async function readEntries(
   client: VaultClient,
   hidden: Hidden,
-  { teams, keepers }: { readonly teams: readonly string[]; readonly keepers: EntryOwners },
+  { teams, policies }: { readonly teams: readonly string[]; readonly policies: readonly ActualSettings[] },
   options: ReadActualOptions,
 ): Promise<Actual[]> {
   const { desired, hub, key, concurrency, onProgress } = options
@@ -43,8 +45,13 @@ export async function readEntries(
   const listed = await listPaths(client, folders, [...byPath.keys()], hidden, options)
   const outside = [...byPath.keys()].filter((path) => !folders.some((folder) => path.startsWith(`${folder}/`)))
   const ofOthers = new Set<Address | undefined>(
-    hub.entries.flatMap((one) => (project === undefined || one.project === project ? [] : addressOf(one.kind, one.id))),
+    hub.entries.flatMap(({ kind, id, formerIds = [], project: owner }) =>
+      (project ?? owner) === owner
+        ? []
+        : [addressOf(kind, id), ...formerIds.map((one) => storedAddress(hub, kind, one))],
+    ),
   )
+  const keepers = new EntryOwners(client, policies, options)
   const reader = new EntryReader(client, { ...options, places, sources, keepers, hasTeams: teams.length > 0 })
   const reads = [...new Set([...listed, ...outside, ...sources.paths])].flatMap((path) => {
     const entry = byPath.get(path) ?? byAddress.get(addressAt(path))
@@ -60,7 +67,10 @@ export async function readEntries(
     onProgress?.(done, reads.length)
     return found
   })
-  return [...read.filter((entry) => entry !== undefined), ...sources.found()]
+  const found = read.filter((entry) => entry !== undefined)
+  const context = { client, reader, keepers, policies, paths: groupBy([...listed], addressAt) }
+  const all = options.undeclared === 'ignored' ? found : await withRenames(found, context, options)
+  return [...all, ...sources.found()]
 }
 
 async function listPaths(

@@ -32,6 +32,8 @@ export interface ReadActualOptions {
    * stores it now to the team that declares it. Default: none.
    */
   readonly handOver?: ReadonlySet<Address> | undefined
+  /** Set for a developer's own store, whose entries follow the checked-out branch. Default false. */
+  readonly isPrivate?: boolean | undefined
   /** Called with the data of each entry that is read, so that a health check need not read it again. */
   readonly onValue?: ((path: string, data: SecretData) => void) | undefined
   /** Called with the number of entries read so far. */

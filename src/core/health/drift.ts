@@ -84,17 +84,16 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const atStart = isStopped && session.endpoint.kind === 'embedded' ? plan.changes.filter(needsAdministrator) : []
   const redeclared =
     comparesValues && !hasValues && session.target.kind === 'remote' ? await findRedeclared(session) : []
+  const pending = present(plan.changes.filter((one) => !atStart.includes(one)))
   const blocked = groupBy(plan.blocked, ({ hint }) => hint)
   const findings = [
     ...warnings,
-    ...[...groupBy(plan.drifted, ({ held }) => held?.hint)].flatMap(([hint, all]) =>
-      hint === undefined
-        ? listed(present(all), 'changed in Vault', overwriteHint())
-        : listed(present(all), 'newer than this checkout', hint),
-    ),
+    ...listed(present(plan.drifted), 'changed in Vault', overwriteHint()),
     ...(hasValues ? [] : versionFindings(states.changed, `run ${plenum('plan')} to see whether the values differ`)),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
-    ...(await pendingFindings(context, present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied')),
+    ...(plan.outdated === undefined
+      ? await pendingFindings(context, pending, 'not applied')
+      : listed(pending, 'newer than this checkout', plan.outdated.hint)),
     ...listed(redeclared, 'not applied', `run the pipeline or ${plenum('apply')}, unless this checkout is outdated`),
     ...[...blocked].flatMap(([hint, all]) =>
       listed(

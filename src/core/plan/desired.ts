@@ -73,6 +73,7 @@ function desiredEntry(hub: Hub, one: ResolvedEntry, key: FingerprintKey): Desire
     path,
     copies,
     team: hub.teams === 'apart' ? vaultNameOf(hub, entry.project) : undefined,
+    ...(entry.formerIds && { formerIds: entry.formerIds }),
     external,
     ...(entry.shape && { addHint: addHint(entry) }),
     fields: external ? new Map() : desiredFields(kind, fields, key),

@@ -24,7 +24,7 @@
  * contains no values and no fingerprints.
  *
  * Optional fields:
- * - `place` (`ChangePlace`) on a change, and `path` on a drifted copy, if teams have their own folders
+ * - `place` (`ChangePlace`) on a change, and `path` on a drifted copy, in a rename or if teams have their own folders
  * - `origins` (`Origin`) on a change
  * - `returns` (`Return`) on drift or on a change that overwrites it; always present if the reason is `goes-back`
  * - `recovers` on a change: the fields that get their last value back instead of a new one

@@ -4,7 +4,6 @@
  */
 import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, RevertedField, Verdict } from './plan.ts'
-import { removalDrift } from './removals.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export const SAMPLE_HINT = 'set the real value in the environment, or in a file that comes earlier in env_files'
@@ -19,8 +18,12 @@ export function heldBack(
     return { kind: 'drift', drift: { ...verdict.drift, returns: hold.returns } }
   if (hold === undefined || verdict.kind !== 'change') return verdict
   const { kind, address, cas, fields } = verdict.change
-  const { returns, samples, refusal, recovery, removal } = hold
-  if (removal !== undefined) return { kind: 'drift', drift: { ...removalDrift(verdict.change, removal), returns } }
+  const { returns, samples, refusal, recovery, removal: held } = hold
+  if (held !== undefined)
+    return {
+      kind: 'drift',
+      drift: { kind, address, reason: 'removal', version: cas, changedAt: 0, fields, held, returns },
+    }
   if (refusal !== undefined) return { kind: 'blocked', blocked: { kind, address, ...refusal } }
   if (samples.length > 0)
     return { kind: 'blocked', blocked: { kind, address, text: samplesText(samples), hint: SAMPLE_HINT } }

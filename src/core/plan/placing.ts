@@ -75,7 +75,9 @@ export function placeEntry({ kind, address, found, wanted, action, overwrite }: 
     (there === original || (moves.length === 0 && isEqual(there) && isFinished(there)))
   const kept = new Set(remains ? [wanted.path, ...copies] : [])
   const changes = [
-    ...moves.map(({ path: from, version }) => change({ kind: 'move', path: wanted.path, from, version })),
+    ...moves.map(({ path: from, version, formerId }) =>
+      change({ kind: 'move', path: wanted.path, from, version, ...(formerId && { formerId }) }),
+    ),
     ...copies
       .filter((path) => isFree(path) && !isUpToDate(at.get(path)))
       .map((path) => change({ kind: 'copy', path, from: wanted.path })),

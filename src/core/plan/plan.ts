@@ -55,6 +55,8 @@ export interface DesiredEntry {
   readonly copies?: readonly string[] | undefined
   /** With `teams: apart`, the name that the entry's project has in Vault paths. */
   readonly team?: string | undefined
+  /** The IDs that the entry had before it was renamed. Default: none. */
+  readonly formerIds?: readonly string[] | undefined
   readonly external: boolean
   /** How to supply an `external` entry whose shape is recorded. */
   readonly addHint?: string | undefined
@@ -104,7 +106,7 @@ export interface ActualEntry {
   readonly expiresAt?: number | undefined
   /**
    * A fingerprint of all of the entry's data, for comparing entries that have the same ID at different paths. Set only
-   * if teams have their own folders.
+   * for a renamed entry, or if teams have their own folders.
    */
   readonly digest?: Fingerprint | undefined
   /**
@@ -119,6 +121,8 @@ export interface ActualEntry {
    * entry with the same ID, the transferred entry wins.
    */
   readonly isHandedOver?: boolean | undefined
+  /** Set if the entry is still stored under this former ID. `address` has its new one. */
+  readonly formerId?: string
   /**
    * Set if this stored entry belongs to one team, but a different team declares the same ID.
    * - `mayBeCopy`: the entry lacks Plenum's metadata, and is stored where a copy of the declared entry belongs.
@@ -153,22 +157,37 @@ export interface ActualHidden {
   readonly address: Address | `folder:${string}`
 }
 
-export type Actual = ActualSettings | ActualEntry | ActualSource | ActualHidden
+/** A declared rename that the plan must not make. */
+export interface ActualRefusal {
+  readonly kind: 'refusal'
+  readonly address: Address
+  readonly blocked: Blocked
+  /** The entries that the plan must neither write nor delete. */
+  readonly leftAlone: readonly Address[]
+}
+
+export type Actual = ActualSettings | ActualEntry | ActualSource | ActualHidden | ActualRefusal
 
 export type FieldChange = { readonly field: string; readonly change: 'added' | 'removed' | 'changed' }
 
 /**
- * The path that a change applies to, if teams have their own folders. "The original" is the owning team's entry, as
+ * The path that a change applies to, in a rename or if teams have their own folders. "The original" is the owning team's entry, as
  * opposed to the copies made for other teams.
  *
  * - `move`: writes the original to its new `path`. The data at the old path, `from`, becomes a copy. `version` is the
- *   version at the old path.
+ *   version at the old path. `formerId` is set if the move is a rename.
  * - `copy`: copies the original from `from` to `path`.
  * - `surplus`: deletes the copy at `path`. `endsMove` means that an interrupted move left the data there.
  * - `original`: deletes an original that is no longer declared.
  */
 export type ChangePlace =
-  | { readonly kind: 'move'; readonly path: string; readonly from: string; readonly version: number }
+  | {
+      readonly kind: 'move'
+      readonly path: string
+      readonly from: string
+      readonly version: number
+      readonly formerId?: string
+    }
   | { readonly kind: 'copy'; readonly path: string; readonly from: string }
   | { readonly kind: 'surplus'; readonly path: string; readonly endsMove?: true }
   | { readonly kind: 'original'; readonly path: string }
@@ -223,6 +242,8 @@ export interface AppliedCommit {
   readonly time: number
   /** The repository's first commit. Unknown in a shallow clone. */
   readonly root?: string | undefined
+  /** The digests of what the commit declares, for clones that never fetched it. */
+  readonly declared?: Readonly<Record<string, string>> | undefined
 }
 
 /** A commit to record for the hub, or for the project whose name in Vault is `team`. */
@@ -303,7 +324,7 @@ export interface Drift {
    * - `foreign`: it existed before Plenum and differs from the declaration.
    * - `other-hub`: Plenum created it for another hub, so two hubs declare the same resource.
    * - `goes-back`: the fields in `returns` would revert to earlier values.
-   * - `removal`: the change would remove something that this checkout or command may not remove. `held` says why.
+   * - `removal`: the change would drop a field, which `plenum run` never does. `held` says why.
    */
   readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back' | 'removal'
   readonly held?: HeldRemoval
@@ -387,8 +408,8 @@ export interface Plan {
   readonly keepsUndeclared?: true | undefined
   /** The commits to record after the apply. Not displayed. */
   readonly commits?: readonly CommitUpdate[]
-  /** Set if the checkout lacks applied declarations. `teams` has the names in Vault of their projects. Not displayed. */
-  readonly outdated?: HeldRemoval & { readonly teams: readonly string[] }
+  /** Set if the checkout is behind what was applied. Such a plan is never executed. */
+  readonly outdated?: Pick<Blocked, 'text' | 'hint'>
   /**
    * The changes that only Vault's administrator can make, because plenum.yaml sets `confined: true`. The plan reports
    * them as blocked. This field adds their desired and stored settings, and is not displayed.

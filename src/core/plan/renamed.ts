@@ -8,7 +8,7 @@
 import { visible } from '../../base/sensitive/index.ts'
 import { interruptedHistory, isCopy, isRenameTarget, RENAMED_FROM, RENAMING_TO } from '../../hub/formats/marks.ts'
 import { addressOf, idOf, isEntry } from './address.ts'
-import type { Actual, Address, Blocked, Desired } from './plan.ts'
+import type { Actual, Blocked, Desired } from './plan.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -23,8 +23,9 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
   const live = actual.filter(isEntry).filter(({ deleted }) => !deleted)
   // A team's copy can outlive a rename, and does not mean that the old entry still exists.
   const stored = new Set(live.flatMap(({ address, metadata }) => (isCopy(metadata) ? [] : address)))
-  const leftAlone = new Set<Address>()
-  const blocked: Blocked[] = []
+  const refusals = actual.filter((one) => one.kind === 'refusal')
+  const leftAlone = new Set(refusals.flatMap((one) => one.leftAlone))
+  const blocked = refusals.map((one) => one.blocked)
   for (const { kind, address, metadata, team, managed } of live) {
     const newId = metadata[RENAMING_TO]
     if (newId === undefined || !managed || isCopy(metadata)) continue

@@ -11,7 +11,13 @@ import { HOST_NAME } from '../../hub/access/host-roles.ts'
 import type { HubRole } from '../../hub/index.ts'
 
 const ID = z.string().regex(/^[0-9a-f]{40,64}$/)
-const COMMIT = z.object({ repository: z.string(), id: ID, time: z.number().int().min(0), root: ID.optional() })
+const COMMIT = z.object({
+  repository: z.string(),
+  id: ID,
+  time: z.number().int().min(0),
+  root: ID.optional(),
+  declared: z.record(z.string(), z.string()).optional(),
+})
 const LOGIN = z.object({ serial: z.string(), host: z.string().regex(HOST_NAME), issuedBefore: z.number() }).partial()
 const SCHEMA = z.object({ commits: z.array(COMMIT), login: LOGIN.optional() })
 

@@ -6,6 +6,7 @@ import { isMountReady, type Plan } from '../plan/index.ts'
 import { type Connected, recordEnvironment } from '../runtime/check-environment.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type ExecuteOptions, executePlan } from './execute-plan.ts'
+import { requireCurrentCheckout } from './older-checkout.ts'
 
 interface Planned extends Pick<ExecuteOptions, 'access' | 'resolved'> {
   readonly hub: OpenHub
@@ -32,6 +33,7 @@ export async function applyInTurn<P extends Planned>(
   const attempt = async (turn?: Turn): Promise<WithResult<P>> => {
     const planned = await steps.plan()
     const { hub, plan, access, resolved } = planned
+    requireCurrentCheckout(plan)
     const isIdle = plan.changes.length === 0
     if (!isIdle && !(await steps.approve(plan))) return { ...planned, applied: undefined }
     const hasMount = isMountReady(plan)

@@ -35,8 +35,7 @@ import { requireCatalogsFit } from './catalog-size.ts'
 import { readMountExpiry } from '../../vault/kv2-expiry.ts'
 import { type Expiries, warnOfExpiry } from './expiry.ts'
 import { readHolds, withKeptFields } from './hold-back.ts'
-import { checkCheckout, type CheckoutOptions, type CheckoutVerdict } from './older-checkout.ts'
-import { removalsIn, withRemovalsHeld } from '../plan/removals.ts'
+import { checkCheckout, type CheckoutOptions } from './older-checkout.ts'
 import { withoutLeftOut } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
 import { withoutOperatorsPart } from './publish.ts'
@@ -111,6 +110,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
   return withStep(observer, 'read Vault', async (onProgress) => {
     if (partial || project !== undefined) await requireLayoutApplied(hub.hub, client, signal)
     if (project !== undefined) await requireSameIsolation(hub.hub, access, options)
+    const isPrivate = await isPrivateStore({ ...hub, endpoint: options.endpoint, client, signal })
     const actual = await readActual(client, {
       hub: hub.hub,
       access,
@@ -120,6 +120,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       undeclared: partial ? 'ignored' : project === undefined ? 'read' : { project },
       exactNumbers: partial,
       handOver,
+      isPrivate,
       onValue: options.onValue,
       onProgress,
       signal,
@@ -139,26 +140,24 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       shadowing: partial ? [] : shadowsOf(part, hub.env, hub.files),
       usedByOthers: usedByOthers(hub.hub, (one) => (project ?? one) === one && !leftOut.has(one)),
     }
-    const isPrivate = await isPrivateStore({ ...hub, endpoint: options.endpoint, client, signal })
     const keeps = isPrivate && options.prunes !== true
     // An import decides by itself which fields stay.
     const parts = partial ? compared.filter((one) => !isEntry(one)) : compared
     const goal = keeps ? withUndeclaredParts(hub.hub, included.desired, parts) : included.desired
     const first = makePlan(goal, compared, how)
-    const removals = partial || isPrivate ? [] : removalsIn(hub.hub, included.report(first), desired, actual)
-    // A private store follows the checkout. It still records the commit, in case it gets users later.
-    const { held, ...checkout }: CheckoutVerdict = partial
-      ? { held: new Map() }
-      : await checkCheckout(hub, first, removals, isPrivate ? { ...options, isNewestCommit: true } : options)
     const guarded = await readHolds(hub, first, related, { ...options, isPrivate })
-    const holds = withKeptFields(guarded, removals, held, options.keepsFields)
+    const holds = options.keepsFields === true && !isPrivate ? withKeptFields(guarded, first) : guarded
     let plan = holds.size === 0 ? first : makePlan(goal, compared, { ...how, holds })
     plan = included.report(occupied.length === 0 ? plan : { ...plan, occupied })
     warnOfExpiry(observer, hub.hub, await expiriesOf(hub, plan, actual, options))
     warnOfSameIds(plan, actual, observer)
     if (keeps) plan = withoutDeletions(hub.hub, plan, desired)
     else if (!partial && project === undefined && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
-    plan = { ...withRemovalsHeld(plan, held), ...checkout }
+    // A partial plan takes only its policies and roles from the checkout.
+    if (!partial || (!isPrivate && first.changes.some(({ kind }) => kind === 'policy' || kind === 'role'))) {
+      const { commits = [], outdated } = await checkCheckout(hub, first, { ...options, isPrivate })
+      plan = { ...plan, ...(!partial && { commits }), ...(outdated && { outdated }) }
+    }
     if (!partial) plan = withArrivals(plan, related, resolved)
     if (partial && options.isCheck) plan = withoutReordered(plan, actual, options.access)
     plan = withoutRevoked(plan, actual, observer)

@@ -16,6 +16,8 @@ import { type Connected, recordEnvironment } from '../runtime/check-environment.
 import { withdrawAnyId } from '../apply/any-id.ts'
 import { deletedPath } from '../apply/delete.ts'
 import { fieldsAfter } from './hold-back.ts'
+import { recordCommits } from './applied-commits.ts'
+import { requireCurrentCheckout } from './older-checkout.ts'
 
 export interface ExecuteOptions extends OperationOptions {
   readonly access: HubAccess
@@ -29,6 +31,7 @@ export async function executePlan(
   options: ExecuteOptions & Pick<Connected, 'endpoint'>,
 ): Promise<ApplyResult> {
   const { access, resolved, endpoint, client, observer, signal } = options
+  requireCurrentCheckout(plan)
   const started = performance.now()
   return withStep(observer, 'apply', async (onProgress) => {
     await withdrawAnyId(hub.hub, { ...options, target: hub.target })
@@ -40,7 +43,11 @@ export async function executePlan(
       access: withoutCopiesAt(hub.hub, access, plan.occupied),
       resolved,
       recording: recordingOf(hub, client),
-      onMountReady: () => recordEnvironment({ ...hub, endpoint, client, observer }),
+      async onMountReady() {
+        await recordEnvironment({ ...hub, endpoint, client, observer })
+        // Recorded first, so that an older checkout cannot undo an interrupted apply either.
+        await unlessDenied(() => recordCommits({ hub: hub.hub, client }, plan.commits ?? []))
+      },
       concurrency: client.pace,
       random: randomBytes,
       recover: (entry, recovery) => recoverValues(authoredMount(hub, client), revoked, entry, recovery),
@@ -49,6 +56,7 @@ export async function executePlan(
       onProgress,
       signal,
     })
+    await logRenames(hub, plan, results, options)
     for (const { loss } of results) if (loss !== undefined) warn(observer, loss, undefined, 'entry-history-lost')
     for (const { lockoutStaysOn: why } of results)
       if (why !== undefined)
@@ -96,6 +104,16 @@ async function recordLostHistories({ hub }: OpenHub, { changes }: Plan, options:
     .filter(({ entry }) => isNew.has(addressOf(entry.kind, entry.id)))
     .map((one) => ({ entry: one.entry, fields: fieldsAfter(one, undefined) }))
   await unlessDenied(() => recordDeleted({ hub, client, signal }, deleted, created))
+}
+
+/** A backup has a renamed entry under its former ID, where a restore must repeat a later revocation or removal. */
+async function logRenames(open: OpenHub, { changes }: Plan, results: readonly ChangeResult[], options: ExecuteOptions) {
+  const renames = changes.flatMap(({ kind, address, place }, at) =>
+    place?.kind === 'move' && place.formerId !== undefined && results[at]?.status === 'applied'
+      ? ({ kind: 'renamed-entry', name: addressOf(kind, place.formerId), to: address } as const)
+      : [],
+  )
+  if (renames.length > 0) await (await import('../backups/log-revocation.ts')).logRevocation(open, options, ...renames)
 }
 
 /** Pure. */

@@ -19,14 +19,12 @@ import {
   type ActualEntry,
   type Address,
   addressOf,
-  type HeldRemoval,
   type Hold,
   isEntry,
   type Plan,
   SAMPLE_HINT,
 } from '../plan/index.ts'
 import { originalOf } from '../plan/placing.ts'
-import type { Removal } from '../plan/removals.ts'
 import {
   checkoutId,
   type Fields,
@@ -49,23 +47,15 @@ interface HoldOptions extends OperationOptions {
   readonly isPrivate: boolean
 }
 
-const keptByRun = (): HeldRemoval => ({
-  text: `${plenum('run')} never drops a field`,
-  hint: `run ${plenum('apply')} to drop it`,
-})
-
-/** Adds the entries that must keep a field to `holds`. With `keepsFields`, that is every entry. Pure. */
-export function withKeptFields(
-  holds: ReadonlyMap<Address, Hold>,
-  removals: readonly Removal[],
-  held: ReadonlyMap<Address, HeldRemoval>,
-  keepsFields = false,
-): ReadonlyMap<Address, Hold> {
+/** Adds the entries that the plan would take a field from to `holds`. Pure. */
+export function withKeptFields(holds: ReadonlyMap<Address, Hold>, { changes }: Plan): ReadonlyMap<Address, Hold> {
   const all = new Map(holds)
-  for (const { address, field } of removals) {
-    const removal = held.get(address) ?? (keepsFields ? keptByRun() : undefined)
-    if (field !== undefined && removal !== undefined)
-      all.set(address, { returns: [], samples: [], ...holds.get(address), removal })
+  for (const { action, address, fields } of changes) {
+    const dropped = fields.flatMap(({ field, change }) => (change === 'removed' ? field : []))
+    if (action !== 'update' || dropped.length === 0) continue
+    const text = `not changed, to keep ${dropped.join(', ')}: ${plenum('run')} never drops a field`
+    const removal = { text, hint: `run ${plenum('apply')} to drop it` }
+    all.set(address, { returns: [], samples: [], ...holds.get(address), removal })
   }
   return all
 }

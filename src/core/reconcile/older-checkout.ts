@@ -1,83 +1,111 @@
 /**
- * Decides which removals a checkout may make (decision 0057). It must contain the newest applied commit, or a later
- * commit that still declared everything that is to be removed. Does not write to Vault.
+ * Decides whether a checkout is behind what was applied (decision 0057). It must contain the newest applied commit, or
+ * have had everything that this commit declares. Does not write to Vault.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, type Hub, type HubAccess, vaultNameOf } from '../../hub/index.ts'
+import { plenum } from '../../base/findings/command-line.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { type Hub, vaultNameOf } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import { readCatalog } from '../apply/applied-catalog.ts'
-import {
-  type Address,
-  addressOf,
-  type AppliedCommit,
-  type CommitUpdate,
-  type HeldRemoval,
-  isMountReady,
-  type Plan,
-} from '../plan/index.ts'
-import { declaredBy, type Removal } from '../plan/removals.ts'
+import { type AppliedCommit, type CommitUpdate, isMountReady, type Plan } from '../plan/index.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { readAppliedCommits } from './applied-commits.ts'
-import { type Checkout, checkoutsOf, relationTo, revisionsSince, rootOf } from './checkout.ts'
-import { plenum } from '../../base/findings/command-line.ts'
+import { baseOf, type Checkout, checkoutsOf, digestsAt, editsSince, relationTo, rootOf } from './checkout.ts'
+import { type Digests, teamOfDigest } from './declared-digests.ts'
 
 export interface CheckoutOptions extends OperationOptions {
   readonly client: VaultClient
-  readonly access: HubAccess
-  readonly overwrite: boolean
   readonly project?: string | undefined
   /** Set by `ci apply`, which has checked that HEAD is the newest commit of the pipeline's branch. */
   readonly isNewestCommit?: boolean | undefined
+  /** A private store follows the checkout. It still records the commit, in case it gets users later. */
+  readonly isPrivate: boolean
 }
-
-export interface CheckoutVerdict extends Pick<Plan, 'commits' | 'outdated'> {
-  readonly held: ReadonlyMap<Address, HeldRemoval>
-}
-
-const olderHint = (): string =>
-  `pull or merge that commit. To apply this checkout anyway, run ${plenum('apply --overwrite')}`
 
 /** @throws {CommandError | VaultError} */
 export async function checkCheckout(
   open: OpenHub,
   plan: Plan,
-  planned: readonly Removal[],
   options: CheckoutOptions,
-): Promise<CheckoutVerdict> {
-  const { project, overwrite, isNewestCommit = false, observer } = options
-  const held = new Map<Address, HeldRemoval>()
-  const checkouts = checkoutsOf(open, project).filter(({ isShallow }) => isNewestCommit || !isShallow)
-  if (checkouts.length === 0) return { held }
-  const own = project === undefined ? undefined : vaultNameOf(open.hub, project)
-  const teams = isNewestCommit ? [own] : [undefined, own, ...planned.map(({ team }) => own ?? team)]
+): Promise<Pick<Plan, 'commits' | 'outdated'>> {
+  const { hub } = open
+  const { project, isPrivate, isNewestCommit = false } = options
+  const checkouts = checkoutsOf(open, project)
+  if (checkouts.length === 0) return {}
+  const own = project === undefined ? undefined : vaultNameOf(hub, project)
+  const others = project === undefined ? hub.projects.map(({ name }) => vaultNameOf(hub, name)) : [undefined]
   const records = isMountReady(plan)
-    ? await readRecords(open.hub, [...new Set(teams)], own, options)
+    ? await readRecords(hub, isPrivate ? [own] : [own, ...others], own, options)
     : [{ team: own, commits: [] }]
   const commits: CommitUpdate[] = []
-  const outdated: Removal[][] = []
   for (const { team, commits: recorded } of records)
     for (const checkout of checkouts) {
       const { head } = checkout
       const applied = recorded.find(({ repository }) => repository === head.repository)
       if (applied?.id === head.id) continue
-      const relation = applied === undefined || isNewestCommit ? 'contains' : relationTo(checkout, applied)
-      const isMissing = applied !== undefined && (relation === 'earlier' || relation === 'later')
-      const lost = isMissing ? await unintended({ checkout, applied, team: team ?? own, planned }, options) : []
-      const text = `this checkout lacks commit ${applied?.id.slice(0, 8)}${head.repository && ` of ${head.repository}`}, which was applied to ${open.environment}`
-      if (lost.length > 0 && !overwrite) {
-        for (const { address } of lost) held.set(address, { text, hint: olderHint() })
-        outdated.push(lost)
-        continue
+      const covered = (digests: Digests): Digests => partOf(digests, checkout, team, own)
+      const relation = applied && !isPrivate && !isNewestCommit ? relationTo(checkout, applied) : 'contains'
+      if (applied !== undefined && (relation === 'earlier' || relation === 'later')) {
+        if (isBehind(checkout, applied, covered)) return { outdated: refusalOf(open, applied, team) }
+        if (relation === 'earlier' && isSame(checkout, applied, covered)) continue
       }
-      if (lost.length > 0)
-        warn(observer, `${text}; --overwrite applies its removals anyway`, undefined, 'apply-older-checkout')
-      const isRecorded = lost.length > 0 ? (own ?? team) === team : team === own && relation !== 'earlier'
-      if (isRecorded) commits.push({ team, commit: { ...head, root: rootOf(checkout) }, replaces: applied?.id })
+      // An apply of the whole hub also replaces a project's commit, which a squash merge may have left behind.
+      if (team !== own && (own !== undefined || applied === undefined)) continue
+      const declared = isPrivate ? undefined : digestsAt(checkout, head.id)
+      const commit = { ...head, root: rootOf(checkout), declared: declared && covered(declared) }
+      commits.push({ team, commit, replaces: applied?.id })
     }
-  const [why] = held.values()
-  const ofHeld = [...new Set(outdated.flat().flatMap(({ team }) => team ?? []))]
-  return { held, commits, ...(why && { outdated: { ...why, teams: ofHeld } }) }
+  return { commits }
+}
+
+/** @throws {CommandError} if the plan was made in a checkout that is behind. */
+export function requireCurrentCheckout({ outdated }: Plan): void {
+  if (outdated !== undefined)
+    throw new CommandError('apply-older-checkout', `nothing was applied: ${outdated.text}`, { hint: outdated.hint })
+}
+
+function refusalOf({ environment }: OpenHub, { id, repository }: AppliedCommit, team: string | undefined) {
+  const commit = id.slice(0, 8)
+  const where = `${environment}${team === undefined ? '' : ` for project ${team}`}`
+  return {
+    text: `this checkout lacks commit ${commit}${repository && ` of ${repository}`}, which was applied to ${where}`,
+    hint: `run \`git pull\`, or merge that commit. To roll it back, use \`git revert\`. If it was abandoned or rewritten, run \`git commit --allow-empty -m "Supersedes ${commit}"\``,
+  }
+}
+
+/** Keeps the digests that both the record of `team` and an apply of `own` cover. Undefined stands for the hub. */
+function partOf(digests: Digests, checkout: Checkout, team: string | undefined, own: string | undefined): Digests {
+  const isCovered = (one: string): boolean =>
+    checkout.declares(one) && (team ?? one) === one && (one === '' || (own ?? one) === one)
+  return Object.fromEntries(Object.entries(digests).filter(([key]) => isCovered(teamOfDigest(key))))
+}
+
+type Covered = (digests: Digests) => Digests
+
+function differences(a: Digests, b: Digests): string[] {
+  return Object.keys({ ...a, ...b }).filter((key) => a[key] !== b[key])
+}
+
+/** A declaration may differ from the applied one only if this history once had that, as after a squash or a rebase. */
+function isBehind(checkout: Checkout, applied: AppliedCommit, covered: Covered): boolean {
+  const base = baseOf(checkout, applied)
+  // All that this clone has is newer than the applied commit.
+  if (base === undefined && checkout.isShallow) return false
+  const wanted = digestsAt(checkout, applied.id) ?? applied.declared
+  if (wanted === undefined) return true
+  let unseen = differences(covered(wanted), covered(digestsAt(checkout, undefined) ?? {}))
+  for (const commit of editsSince(checkout, base)) {
+    if (unseen.length === 0) break
+    const had = digestsAt(checkout, commit)
+    unseen = unseen.filter((key) => had === undefined || had[key] !== wanted[key])
+  }
+  return unseen.length > 0
+}
+
+function isSame(checkout: Checkout, applied: AppliedCommit, covered: Covered): boolean {
+  const wanted = digestsAt(checkout, applied.id) ?? applied.declared ?? {}
+  return differences(covered(wanted), covered(digestsAt(checkout, checkout.head.id) ?? {})).length === 0
 }
 
 /** Reads the records of `teams`, where undefined stands for the hub. Omits the records that the token may not read. */
@@ -102,42 +130,4 @@ async function readRecords(
       'apply-left-to-operator',
     )
   return read.flat()
-}
-
-interface MissingCommit {
-  readonly checkout: Checkout
-  readonly applied: AppliedCommit
-  /** Set if only this project is concerned. */
-  readonly team: string | undefined
-  readonly planned: readonly Removal[]
-}
-
-/** Returns the removals that the missing commit may account for. */
-async function unintended(
-  { checkout, applied, team, planned }: MissingCommit,
-  { client, access, project, signal }: CheckoutOptions,
-): Promise<Removal[]> {
-  const { hub, environment } = checkout.open
-  const covers = (one: string | undefined): boolean =>
-    (team ?? one) === one && (checkout.teams?.includes(one ?? '') ?? true)
-  const teams = hub.projects.map(({ name }) => vaultNameOf(hub, name)).filter(covers)
-  // A plan leaves external and drifted entries alone, but the apply would still narrow the catalog and user policies.
-  const published = await mapBounded(teams, client.pace, async (name) =>
-    ((await readCatalog(client, hub, name, signal)) ?? [])
-      .filter(({ kind }) => ['connection', 'variable', 'secret'].includes(kind))
-      .flatMap(({ kind, id, fields }): Removal[] => {
-        const whole = { kind, address: addressOf(kind, id), team: name }
-        return [whole, ...Object.keys(fields).map((field) => ({ ...whole, field }))]
-      }),
-  )
-  const ofPlan = new Set(planned.map(({ address }) => address))
-  const isDeclared = declaredBy(hub, access)
-  const removals = [
-    ...planned.filter((one) => project !== undefined || covers(one.team)),
-    ...published.flat().filter((one) => !ofPlan.has(one.address) && !isDeclared(one)),
-  ]
-  if (removals.length === 0) return []
-  for (const revision of revisionsSince(checkout, applied))
-    if (removals.every(declaredBy(revision, accessOf(revision, revision.environments.get(environment))))) return []
-  return removals
 }

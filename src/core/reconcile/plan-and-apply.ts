@@ -15,7 +15,7 @@ import { withReadableSources } from '../apply/index.ts'
 import { addressOf, isEmptyPlan, type Plan } from '../plan/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
 import { compareWithVault, type ComparisonOptions } from './compare.ts'
-import type { OperationOptions } from '../runtime/observer.ts'
+import { type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { resolveIncluded, withoutBrokenReferences } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
@@ -69,7 +69,10 @@ export async function planHub(
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
       await warnOfExpiringCredentials(hub, wanted.access, endpoint.storeId, observer)
       const how = { overwrite, atOnce, handOver, isNewestCommit, adding: options.adding }
-      return compareWithVault(hub, { ...wanted, ...how, endpoint, prunes: true })
+      const plan = await compareWithVault(hub, { ...wanted, ...how, endpoint, prunes: true })
+      if (plan.outdated !== undefined)
+        warn(observer, `this plan cannot be applied: ${plan.outdated.text}`, plan.outdated.hint, 'apply-older-checkout')
+      return plan
     },
   })
 }

@@ -111,7 +111,6 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
     leaveToOperator('the record of the applied commit', options.observer)
   await restoreLostRevocations({ ...options, hub }, options.observer)
   await settleArrivals(hub, plan, applied, options)
-  if (plan.outdated !== undefined) return publishOutdated(hub, plan.outdated, options)
   if (options.isApplied === undefined) return publishHub(hub, options)
   // Plenum stores each team's last applied declarations. They show when a team stops declaring an entry, which lets the
   // entry move to another team. If any entry failed to move, keep the old declarations so that the next run can retry.
@@ -119,22 +118,6 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
   const { handingOver, keepsUndeclared } = plan
   await publish(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver, keepsUndeclared })
-}
-
-/** Publishes only the catalogs that lose nothing. A user policy also covers other projects' shared entries. */
-async function publishOutdated(
-  hub: Hub,
-  { text, hint, teams }: NonNullable<Plan['outdated']>,
-  { client, project, observer, signal }: PublishOptions,
-): Promise<void> {
-  const left = [...teams]
-  for (const { name, vaultName = name } of hub.projects) {
-    if ((project ?? name) !== name || teams.includes(vaultName)) continue
-    if ((await unlessDenied(() => publishCatalogs(client, hub, { project: name, signal }))) === 'hidden')
-      left.push(name)
-  }
-  const catalogs = left.length === 0 ? '' : ` and the web UI's catalog of ${abridged(left, 5)}`
-  warn(observer, `the user policies${catalogs} were not updated: ${text}`, hint, 'apply-older-checkout')
 }
 
 /**

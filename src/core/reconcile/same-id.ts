@@ -11,14 +11,15 @@ import { type Observer, warn } from '../runtime/observer.ts'
  * @throws {CommandError}
  */
 export function handedOver(hub: Hub, names: readonly string[] = [], project?: string): ReadonlySet<Address> {
-  if (names.length > 0 && hub.teams === undefined)
+  const movable = hub.entries.filter(({ kind, formerIds }) => formerIds ?? (hub.teams && kind !== 'secret'))
+  if (names.length > 0 && hub.teams === undefined && movable.length === 0)
     throw usageError('--hand-over moves an entry between teams, but this hub does not use team isolation')
   if (names.length > 0 && project !== undefined)
     throw usageError('--hand-over cannot be used with --project, because it affects two teams', 'remove --project')
   return new Set(
     names.map((name) => {
-      const [address, other] = hub.entries
-        .filter(({ kind, id }) => kind !== 'secret' && [id, addressOf(kind, id)].includes(name))
+      const [address, other] = movable
+        .filter(({ kind, id }) => [id, addressOf(kind, id)].includes(name))
         .map(({ kind, id }) => addressOf(kind, id))
       if (address === undefined)
         throw usageError(

@@ -10,6 +10,7 @@ import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { unlessDenied } from '../apply/index.ts'
+import { rotationPath } from '../../hub/access/record-rules.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { listAllSecrets, readSecret, readSecretVersions, VaultError, writeSecret } from '../../vault/index.ts'
@@ -168,7 +169,7 @@ export class Journal {
   }
 
   #path(part: 'records' | 'values'): string {
-    return `${ownFolder(this.#session.hub)}/rotation/${part}/${this.#entry.kind}/${this.#entry.id}`
+    return rotationPath(this.#session.hub, part, this.#entry.kind, this.#entry.id)
   }
 
   #busy(who: string): CommandError {

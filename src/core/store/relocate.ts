@@ -8,7 +8,7 @@
  */
 import { originOf } from '../../hub/formats/change-records.ts'
 import { copiedMarks, type VersionMap, versionMap } from '../../hub/formats/mark-table.ts'
-import { copyMarks, MOVED } from '../../hub/formats/marks.ts'
+import { copyMarks, MOVED, RENAMED_FROM } from '../../hub/formats/marks.ts'
 import { isSameData, type KvMount, type KvValue, type KvVersion, type SecretData } from '../../vault/kv-mount.ts'
 import { changedFields } from './changed-fields.ts'
 import { closeCopy, isUnfinished, openCopyMarks, type Original, writeCopy } from './copies.ts'
@@ -23,7 +23,7 @@ type Relocation = {
   readonly cas: number
   /** Whether to copy the older versions and the settings too. */
   readonly withHistory: boolean
-} & ({ readonly kind: 'copy' } | { readonly kind: 'move'; readonly version: number })
+} & ({ readonly kind: 'copy' } | { readonly kind: 'move'; readonly version: number; readonly formerId?: string })
 
 /**
  * Moves or copies the entry. Returns the target's newest version and a description of any history that was not copied.
@@ -38,11 +38,12 @@ export async function relocate(
   if (data === undefined || (how.kind === 'move' && source.version !== how.version)) throw kv.conflict(from)
   if (target.version !== how.cas) throw kv.conflict(path)
   const original = { hub, path: from }
+  const formerId = how.kind === 'move' ? how.formerId : undefined
   let written: KvVersion = target
   let loss: string | undefined
   let map: VersionMap
   if (how.withHistory && (!target.isLive || isUnfinished(target.marks))) {
-    ;({ written, loss, map } = await copyHistory(kv, original, { ...source, data }, target))
+    ;({ written, loss, map } = await copyHistory(kv, original, { ...source, data }, target, formerId !== undefined))
   } else {
     if (!isSameData(data, target.data)) {
       // Record the original author on the team's copy too. If the entry later moves to that team, the copy becomes the
@@ -61,20 +62,33 @@ export async function relocate(
   if (how.kind === 'copy') {
     await closeCopy(kv, original, written)
   } else {
-    await writeMarks(kv, written, () => copiedMarks(source.marks, 'move', map))
+    await writeMarks(kv, written, () => ({
+      ...copiedMarks(source.marks, 'move', map),
+      ...(formerId && { [RENAMED_FROM]: formerId }),
+    }))
     await writeMarks(kv, source, () => ({ ...copyMarks(hub, path, source.version), [MOVED]: '1' }))
   }
   return { version: written.version, loss }
 }
 
-async function copyHistory(kv: KvMount, original: Original, source: KvValue & { data: SecretData }, target: KvValue) {
+/** With `isStrict`, fails before it writes anything if the token cannot copy a version or a setting. */
+async function copyHistory(
+  kv: KvMount,
+  original: Original,
+  source: KvValue & { data: SecretData },
+  target: KvValue,
+  isStrict: boolean,
+) {
   const history = await readHistory(kv, source)
   const { data } = target
   // An interrupted run may have written the first versions already.
   const begun = data && (await readHistory(kv, { ...target, data }))
   const present = begun?.versions.every((one, index) => isSameData(one, history.versions[index])) ? begun.numbers : []
   const openingMarks = () => openCopyMarks(original, target)
-  const copied = await writeHistory(kv, target, { ...history, done: present.length, openingMarks })
+  const onDenied = (error: unknown, isNeeded: boolean): void => {
+    if (isStrict && isNeeded) throw error
+  }
+  const copied = await writeHistory(kv, target, { ...history, done: present.length, openingMarks, onDenied })
   return { ...copied, map: versionMap(history.numbers, copied.written.version, present) }
 }
 

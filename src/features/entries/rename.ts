@@ -2,8 +2,8 @@
  * Renames an entry within its project, and updates the references to it in plenum.yaml. The entry's settings and
  * readable versions move to the new id, so no values are regenerated.
  *
- * If plenum.yaml already has the new id, only Vault is changed. This lets users repeat the command for each of their
- * other environments.
+ * The former id is recorded under `renamed`, so that an apply moves the entry in every other Vault. If plenum.yaml
+ * already has the new id, only Vault is changed.
  *
  * Invariant: the old path is deleted last, so running the same command again completes an interrupted rename.
  */
@@ -28,6 +28,7 @@ import {
   setValue,
   SOURCE,
   versionMap,
+  writtenAt,
 } from '../../hub/index.ts'
 import { isLostAnswer, readSecretVersions } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -59,8 +60,8 @@ import { projectPart, renamed } from '../../core/entries/unfinished-rename.ts'
 import { renameEnvVar } from './rename-env-var.ts'
 import { type Target, targetOf } from './rename-target.ts'
 import { RENAMING_TO, isCopy } from '../../hub/formats/marks.ts'
-import { envVarPath } from '../../hub/edit/declaration-path.ts'
-import { commandLine, plenum } from '../../base/findings/command-line.ts'
+import { envVarPath, renamePath } from '../../hub/edit/declaration-path.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -114,12 +115,7 @@ export function renameEntry(
           `DAGs and services that look up ${titleOf(entry)} will no longer find it in Vault`,
           ...(newer ? [`${titleOf(target)} was changed after this rename began, and keeps its value`] : []),
           ...(await oldRowNotes(session, entry)),
-          ...forOtherEnvironments(
-            session,
-            edits,
-            (other) =>
-              `in environment ${other}, run ${plenum(`rename ${nameOf(hub, entry)} ${target.id}`, other)} before the next ${plenum('apply', other)}; applying alone does not move values to the new id`,
-          ),
+          ...forOtherEnvironments(session, edits, (other) => `the next apply to environment ${other} renames it there`),
         ],
         undo: commandLine(`rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`),
         announce: () => pointTo(session, entry, target.id),
@@ -238,6 +234,14 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
   const name = target.id.slice(projectPart(entry).length)
   for (const { file, keys } of writtenPlaces(session, edits, entry.declared))
     edits.edit(file, (text) => renameKey(text, keys, name))
+  // An entry that gets a former id back drops that line, which another project has if the entry has moved since.
+  if (entry.declared.formerIds?.includes(target.id) === true)
+    for (const project of entry.kind === 'secret' ? [entry.declared.project] : hub.projects.map((one) => one.name)) {
+      const { file, keys } = renamePath(hub, { ...target, project })
+      if (writtenAt(edits.text(file), keys) !== undefined) edits.edit(file, (text) => setValue(text, keys, undefined))
+    }
+  const renaming = renamePath(hub, entry.declared)
+  edits.edit(renaming.file, (text) => setValue(text, renaming.keys, name))
   for (const one of entry.declared.envVars ?? []) {
     const { file, keys } = envVarPath(hub, entry.declared.project, one.name)
     edits.edit(file, (text) => setValue(text, [...keys, entry.kind], name))

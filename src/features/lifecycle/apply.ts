@@ -71,7 +71,7 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
             isNewestCommit: options.isNewestCommit,
             onRead: reads.keep,
           })
-          observer.tell({ kind: 'planned', plan })
+          if (plan.outdated === undefined) observer.tell({ kind: 'planned', plan })
           return { ...wanted, hub, plan, reads }
         },
         approve: (plan) => approve(plan, endpoint),

@@ -10,6 +10,7 @@ import type { VaultClient } from '../../vault/index.ts'
 import { requireRoles } from '../../core/admin/state.ts'
 import { hasUnfinishedRestore, unfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { airflowCredentialsDir, settingsFile } from '../../core/credentials/airflow-files.ts'
+import { requireCurrentCheckout } from '../../core/reconcile/older-checkout.ts'
 import { applyInTurn } from '../../core/reconcile/apply-in-turn.ts'
 import { interrupted } from '../../core/apply/result.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
@@ -72,6 +73,7 @@ export async function previewPreparation(open: OpenHub, options: PlanningOptions
       hint: `run \`${commandLine('plan', open.environment)} --project NAME\` to see which entries would change`,
     })
   const { hub, access, plan } = await planPreparation(open, options)
+  requireCurrentCheckout(plan)
   requireRoles(hub, plan)
   return { plan, issued: await previewCredentials({ client, hub, access, endpoint, now: Date.now(), signal }, plan) }
 }

@@ -24,7 +24,13 @@ export function pendingRenames(from: Side, to: Side): Map<Address, string> {
     const copy = inTarget(old, newId)
     if (copy === undefined ? old.declared === undefined : isRenameTarget(marksOf(copy), old.id)) add(old, newId)
   }
-  // Run only in the source, while the values that were entered for the target are still under the old id.
+  // Declared, but not applied to the target yet.
+  for (const { kind, id, formerIds = [] } of to.hub.entries) {
+    const live = (one: string) => to.byAddress.get(addressOf(kind, one))?.find(({ stored }) => isLive(stored))
+    const [old] = formerIds.flatMap((one) => live(one) ?? [])
+    if (old !== undefined && live(id) === undefined) add(old, id)
+  }
+  // An undeclared entry that was renamed in the source, while the values entered for the target are under the old id.
   for (const entry of from.entries.values()) {
     const oldId = marksOf(entry)[RENAMED_FROM]
     const old = oldId === undefined ? undefined : inTarget(entry, oldId)

@@ -29,6 +29,10 @@ export function appliedCommitsPath(hub: Pick<Hub, 'name'>, team?: string): strin
   return `${ownFolder(hub)}/commits/${team ?? '_hub'}`
 }
 
+export function rotationPath(hub: Pick<Hub, 'name'>, part: 'records' | 'values', kind: string, id: string): string {
+  return `${ownFolder(hub)}/rotation/${part}/${kind}/${id}`
+}
+
 export function activeRevocationsPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/active-revocations`
 }

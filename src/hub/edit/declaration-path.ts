@@ -19,6 +19,11 @@ export function envVarPath(hub: Hub, project: string, name: string): YamlLocatio
   return pathInProject(hub, project, ['env_vars', name])
 }
 
+/** Returns the location where the entry's ID is, or would be, recorded as a former ID. */
+export function renamePath(hub: Hub, entry: Named): YamlLocation {
+  return pathInProject(hub, entry.project, ['renamed', ...keysInProject(entry)])
+}
+
 function pathInProject(hub: Hub, project: string, keys: readonly string[]): YamlLocation {
   const own = hub.projects.find(({ name }) => name === project)?.file
   return own === undefined ? { file: hub.file, keys: ['projects', project, ...keys] } : { file: own, keys }

@@ -8,7 +8,7 @@
 import { isSameJson, type Json } from '../../base/sensitive/index.ts'
 import { type ParsedText, parseText, readDocument } from '../document.ts'
 import type { DeclaredEntry } from '../hub.ts'
-import { isMapping, type Mapping } from '../value.ts'
+import { isMapping, type Mapping, valueAt } from '../value.ts'
 import { type Branch, insertKeys, NotEditable } from './yaml-insert.ts'
 import { CASE_COMMENT } from './entry-comment.ts'
 import { setEntryComment } from './yaml-edit.ts'
@@ -221,10 +221,15 @@ class Declarations {
   readonly #valued = new Set<string>()
   /** The folders that contain at least one entry. */
   readonly #above = new Set<string>()
+  /** The IDs under `renamed`. */
+  readonly #former = new Set<string>()
 
   constructor(projects: Mapping) {
     for (const [project, sections] of Object.entries(projects)) {
       for (const [kind, section] of Object.entries(SECTIONS)) {
+        const former = valueAt(sections, ['renamed', section])
+        for (const name of Object.keys(isMapping(former) ? former : {}))
+          this.#former.add(`${kind}:${kind === 'secret' ? `${project}/` : ''}${name}`)
         const names = isMapping(sections) ? sections[section] : undefined
         if (!isMapping(names)) continue
         for (const [name, entry] of Object.entries(names)) {
@@ -250,6 +255,7 @@ class Declarations {
     return (
       this.#valued.has(caseless(address)) ||
       this.#above.has(address) ||
+      this.#former.has(address) ||
       parentPaths(address).some((folder) => this.#addresses.has(folder))
     )
   }

@@ -18,6 +18,7 @@ import { FILE_ENCODINGS, LAST_NEWLINES } from '../file-text.ts'
 import { LOCATION, LOCATION_KEYS } from './location-schema.ts'
 import { PIPELINE, PIPELINE_KEYS } from './pipeline-schema.ts'
 import { PLATFORM_LOGIN, PLATFORM_LOGIN_KEYS } from './platform-login-schema.ts'
+import { RENAMED } from './renamed-schema.ts'
 import { parsePort, PORT_RANGE } from '../port.ts'
 import { isRotationRule, ROTATE } from '../rotation-rule.ts'
 import { ALLOW, ALLOW_KEYS, SHARING, TEAMS, VAULT_NAME } from './teams-schema.ts'
@@ -227,6 +228,7 @@ const project = z
         "Secrets for the project's own services, stored at <vault.projects>/<project>/<name>. Airflow reads only those that env_vars or airflow.options name.",
     }),
     env_vars: ENV_VARS,
+    renamed: RENAMED,
   })
   .meta({ description: 'The connections, variables and secrets of one team.' })
 

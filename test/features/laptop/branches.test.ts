@@ -158,3 +158,28 @@ it.each([
   expect((await plenum('list')).all).toContain('not declared')
   expect(await plenum(UP)).toMatchObject({ status: 1, all: expect.stringContaining('this checkout lacks commit') })
 })
+
+it("renames an entry in a teammate's store, and back for an older branch", async () => {
+  const { home, git, plenum, quietly } = laptop()
+  const author = { env: { HOME: join(home, 'author') } }
+  mkdirSync(author.env.HOME)
+  await quietly(RUN, author)
+  for (const names of ['api gateway', 'APP_TOKEN SHOP_TOKEN', 'secret:shop/app service'])
+    expect(await plenum(`rename ${names} --yes`, author)).toMatchObject({ status: 0 })
+  git('checkout -b renamed')
+  git('commit -am rename')
+  git('checkout feature')
+  git('clean -fdx')
+
+  await quietly(UP)
+  const before = await quietly(PRINT)
+  for (const [branch, name] of [
+    ['renamed', 'SHOP_TOKEN'],
+    ['feature', 'APP_TOKEN'],
+    ['renamed', 'SHOP_TOKEN'],
+  ]) {
+    git(`checkout ${branch}`)
+    await quietly(UP)
+    expect(await quietly(PRINT.replace('APP_TOKEN', name)), branch).toBe(before)
+  }
+})

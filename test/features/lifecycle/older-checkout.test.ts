@@ -1,4 +1,4 @@
-/** Checks with real git which checkouts may remove entries, fields and roles. */
+/** Checks with real git which checkouts may be applied to a shared Vault. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -43,7 +43,7 @@ async function branched(projects = NEW, teams = 'together') {
 const own = (hub, path) => `${hub.name}/data/plenum/${hub.name}/${path}`
 const versionOf = async (hub, path = 'commits/_hub') =>
   field(await hub.target.request('GET', own(hub, path)), 'data', 'metadata', 'version')
-const held = ({ plan }) => plan.drifted.flatMap(({ reason, address }) => (reason === 'removal' ? address : []))
+const REFUSED = { code: 'apply-older-checkout' }
 
 async function as(hub, policy, work) {
   const body = { policies: [`plenum-${hub.name}-${policy}`] }
@@ -54,72 +54,100 @@ async function as(hub, policy, work) {
 }
 
 describe('a checkout without the applied commit', () => {
-  it('is held back for a user with the edit role too, whose other changes leave no drift', async () => {
+  it('is refused for a user with the edit role too, whose other changes are not written', async () => {
     const hub = await branched()
     git(hub, 'checkout older')
-    const result = await as(hub, 'edit', () => hub.declare({ projects: OLD.replace('night', 'day') }).apply())
-    expect([held(result), result.applied.notDone]).toEqual([['variable:added'], []])
-    git(hub, 'checkout -f newer')
-    expect((await hub.apply()).plan.drifted).toEqual([])
+    await expect(
+      as(hub, 'edit', () => hub.declare({ projects: OLD.replace('night', 'day') }).apply()),
+    ).rejects.toMatchObject(REFUSED)
+    expect(await hub.read('variables/shift')).toEqual({ value: 'night' })
   })
 
-  it('keeps entries, fields, copies, roles, policies and catalogs until --overwrite', async () => {
+  it('changes no entry, copy, role, policy or record, even with --overwrite', async () => {
     const more = NEW.replace('http', 'http, password: { generate: {} }').replace(
       'rye',
       '{ value: rye, share_with: [shop] }',
     )
     const hub = await branched(`${more}\ndock: { variables: { berth: a } }`, 'apart')
     git(hub, 'checkout older')
-    const result = await hub.apply()
-    expect([isApplied(result), result.plan.changes]).toEqual([false, []])
-    expect(held(result)).toEqual(
-      expect.arrayContaining([
-        'connection:db',
-        'variable:added',
-        'variable:grain',
-        `role:plenum-${hub.name}-team-dock`,
-      ]),
-    )
+    for (const how of [{}, { overwrite: true }, { project: 'shop' }])
+      await expect(hub.apply(how)).rejects.toMatchObject(REFUSED)
+    await expect(hub.up()).rejects.toMatchObject(REFUSED)
+    expect((await hub.plan()).outdated).toBeDefined()
     git(hub, 'checkout newer')
     expect((await hub.apply()).plan.changes).toEqual([])
     for (const path of ['commits/_hub', 'catalog/shop', 'catalog/dock']) expect(await versionOf(hub, path)).toBe(1)
-
-    git(hub, 'checkout older')
-    expect(isApplied(await hub.apply({ overwrite: true }))).toBe(true)
-    expect(await hub.read('variables/shop/added')).toBe(404)
-    expect(isApplied(await hub.declare({ projects: OLD.replace('grain: rye', '') }).apply())).toBe(true)
   })
 
   it.each([
-    ['it has later commits', ['checkout older', 'commit --allow-empty -m later']],
-    ['it never fetched the commit', ['checkout older', ...FORGET]],
-    ['an amend dropped the declaration', ['checkout older plenum.yaml', 'commit --amend --allow-empty -m less']],
-  ])('removes nothing if %s', async (_, commands) => {
+    ['it is an ancestor', (hub) => git(hub, 'checkout older')],
+    ['it has later commits', (hub) => git(hub, 'checkout older', 'commit --allow-empty -m later')],
+    ['it never fetched the commit', (hub) => git(hub, 'checkout older', 'commit --allow-empty -m later', ...FORGET)],
+    ['it is a shallow clone', (hub) => shallow(hub, 'older')],
+    [
+      'an amend dropped the change',
+      (hub) => git(hub, 'checkout older plenum.yaml', 'commit --amend --allow-empty -m less'),
+    ],
+  ])('does not put an old value back if %s', async (_, prepare) => {
+    const hub = await branched(OLD.replace('night', 'day'))
+    prepare(hub)
+    await expect(hub.declare({ projects: OLD }).apply()).rejects.toMatchObject(REFUSED)
+    expect([await hub.read('variables/shift'), await versionOf(hub)]).toEqual([{ value: 'day' }, 1])
+  })
+
+  it.each([[[]], [FORGET]])('does not undo a revert, although its history has those declarations', async (forget) => {
     const hub = await branched()
-    git(hub, ...commands)
-    expect(held(await hub.apply())).toEqual(['variable:added'])
+    git(hub, 'branch -f older', 'revert --no-edit HEAD')
+    await hub.apply()
+    git(hub, 'checkout older', ...forget)
+    await expect(hub.apply()).rejects.toMatchObject(REFUSED)
+  })
+
+  it('does not put back the old content of a tracked file', async () => {
+    const hub = await branched()
+    for (const text of ['old', 'new']) {
+      writeFileSync(join(hub.folder, 'shift.txt'), text)
+      git(hub.declare({ projects: OLD.replace('night', '{ file: shift.txt }') }), 'add shift.txt', `commit -am ${text}`)
+    }
+    await hub.apply()
+    git(hub, 'checkout HEAD~1')
+    await expect(hub.apply()).rejects.toMatchObject(REFUSED)
+  })
+
+  it('is applied if it declares the same, without moving the record backwards', async () => {
+    const hub = await branched(OLD)
+    git(hub, 'checkout older', ...FORGET)
+    expect(isApplied(await hub.declare({ projects: NEW }).apply())).toBe(true)
     expect([await hub.read('variables/added'), await versionOf(hub)]).toEqual([{ value: 'x' }, 1])
   })
 
-  it('changes values without moving the record backwards', async () => {
-    const hub = await branched(OLD.replace('night', 'day'))
+  it('is applied for a project that the commit did not change', async () => {
+    const hub = await branched(NEW, 'apart')
     git(hub, 'checkout older')
-    expect(isApplied(await hub.apply())).toBe(true)
-    expect([await hub.read('variables/shift'), await versionOf(hub)]).toEqual([{ value: 'night' }, 1])
+    expect(isApplied(await hub.declare({ projects: OLD.replace('rye', 'oat') }).apply({ project: 'mill' }))).toBe(true)
+  })
+
+  it('is applied after the commit that the hint names', async () => {
+    const hub = await branched()
+    git(hub, 'checkout older', ...FORGET)
+    const [, message] = /-m "(.*)"/.exec((await hub.plan()).outdated?.hint ?? '') ?? []
+    writeFileSync(join(hub.folder, 'message'), message ?? '')
+    git(hub, 'commit --allow-empty -F message')
+    expect([isApplied(await hub.apply()), await hub.read('variables/added')]).toEqual([true, 404])
   })
 
   it('keeps an external entry in the catalog', async () => {
     const hub = await branched(NEW.replace(': x', ': { external: true }'))
     git(hub, 'checkout older')
-    await hub.apply()
+    await expect(hub.apply()).rejects.toMatchObject(REFUSED)
     expect(await versionOf(hub, 'catalog/shop')).toBe(1)
   })
 
-  it('is recognized by a record in format 1', async () => {
+  it.each(['record', 'with-digests'])('is recognized by a stored record in format 1: %s', async (name) => {
     const hub = await branched()
-    const data = JSON.parse(readFileSync(new URL('../../older-hubs/commits-1/record.json', import.meta.url), 'utf8'))
+    const data = JSON.parse(readFileSync(new URL(`../../older-hubs/commits-1/${name}.json`, import.meta.url), 'utf8'))
     await hub.target.request('POST', own(hub, 'commits/_hub'), { body: { data } })
-    expect(held(await hub.declare({ projects: OLD }).apply())).toEqual(['variable:added'])
+    await expect(hub.declare({ projects: OLD }).apply()).rejects.toMatchObject(REFUSED)
   })
 })
 
@@ -141,7 +169,12 @@ describe('a removal', () => {
         git(hub.declare({ projects: OLD.replace('rye', 'oat') }), 'commit -am other', ...SQUASH, ...FORGET)
         git(hub.declare({ projects: OLD }), 'commit -am remove')
       },
-      'a shallow clone': (hub) => shallow(hub, 'older'),
+      'a rebase': (hub) => git(hub, 'checkout older', 'commit --allow-empty -m other', 'rebase older newer'),
+      'a shallow clone of a later commit'(hub) {
+        git(hub, 'commit --allow-empty -m later')
+        shallow(hub, 'newer')
+      },
+      'a shallow clone of the same commit': (hub) => shallow(hub, 'newer'),
       'deleting .git': (hub) => rmSync(join(hub.folder, '.git'), { recursive: true }),
       'starting an unrelated repository'(hub) {
         rmSync(join(hub.folder, '.git'), { recursive: true })
@@ -171,8 +204,9 @@ describe("a team's commit", () => {
     git(hub.declare({ projects: NEW }), 'checkout -b team', 'commit -am added')
     await applyShop()
     git(hub, 'checkout newer')
-    expect(held(await applyShop())).toEqual(['variable:added'])
-    expect(held(await hub.declare({ projects: OLD.replace('grain: rye', '') }).apply())).toEqual(['variable:added'])
+    await expect(applyShop()).rejects.toMatchObject(REFUSED)
+    await expect(hub.declare({ projects: OLD.replace('grain: rye', '') }).apply()).rejects.toMatchObject(REFUSED)
+    await hub.apply({ project: 'mill' })
     expect(await hub.read('variables/mill/grain')).toBe(404)
   })
 
@@ -187,7 +221,8 @@ describe("a team's commit", () => {
     git(dock, 'commit -am second')
     await hub.apply()
     git(dock, 'checkout older')
-    expect(held(await hub.edit('grain: rye', '').apply())).toEqual(['variable:crane'])
+    await expect(hub.edit('grain: rye', '').apply()).rejects.toMatchObject(REFUSED)
+    await hub.apply({ project: 'mill' })
     expect(await hub.read('variables/mill/grain')).toBe(404)
   })
 })

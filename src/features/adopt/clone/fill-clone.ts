@@ -271,11 +271,13 @@ async function readExternal({
     read[index]?.kind === 'found' ? { entry, data: read[index].data, version: read[index].version } : [],
   )
   if (absent.length === 0 || read.includes(undefined)) return { empty: absent, held }
-  // An entry whose project or layout has changed is still at its old path, from which the plan moves it.
+  // An entry whose ID, project or layout has changed is still at its old path, from which the plan moves it.
   const stored = new Set(
     (await readInventory({ hub, client, signal })).filter((one) => versionOf(one) > 0).map(addressOf),
   )
-  return { empty: absent.filter((entry) => !stored.has(addressOf(entry))), held }
+  const isStored = ({ kind, id, formerIds = [] }: DeclaredEntry): boolean =>
+    [id, ...formerIds].some((one) => stored.has(addressOf({ kind, id: one })))
+  return { empty: absent.filter((entry) => !isStored(entry)), held }
 }
 
 async function promoteMissing(

@@ -59,9 +59,17 @@ export function declaredState(revision: Revision, scope: PipelineScope, key: Fin
   const entries = hub.entries
     .filter((entry) => project === undefined || entry.project === project)
     .map((entry): DesiredEntry => {
-      const { kind, id, path, external } = entry
+      const { kind, id, path, external, formerIds } = entry
       const fields = new Map([...entry.fields].map(([name, reference]) => [name, fieldOf(entry.project, reference)]))
-      return { kind, address: addressOf(kind, id), path, external, fields, metadata: entryMarks(hub, { entry }) }
+      return {
+        kind,
+        address: addressOf(kind, id),
+        path,
+        external,
+        formerIds,
+        fields,
+        metadata: entryMarks(hub, { entry }),
+      }
     })
   return [...settings.filter(({ kind }) => kind === 'policy' || kind === 'role'), ...entries]
 }
@@ -86,13 +94,25 @@ interface Compared {
 export function previewPlan({ hub, before, after, stored, key }: Compared): Plan {
   const earlier = new Set(before)
   const kept = fingerprint(sensitive('kept'), key)
+  const had = new Set(before.map(({ address }) => address))
+  const renamed = new Map(
+    entriesOf([], after).flatMap(({ kind, address, formerIds = [] }) =>
+      formerIds.flatMap((id) =>
+        had.has(addressOf(kind, id)) ? [[addressOf(kind, id), { address, formerId: id }] as const] : [],
+      ),
+    ),
+  )
+  const newIds = new Set(renamed.values().map(({ address }) => address))
   const entries = entriesOf(before, after).flatMap((entry): Actual[] => {
     const { kind, address, path } = entry
+    if (newIds.has(address) && !stored.has(address)) return []
     const found = stored.get(address) ?? (earlier.has(entry) || entry.external ? asApplied(entry) : 'absent')
     if (typeof found === 'string') return found === 'hidden' ? [{ kind: 'hidden', address }] : []
     const known = earlier.has(entry) ? [...entry.fields] : []
     const fields = new Map(known.map(([name, one]) => [name, one.kind === 'exact' ? one.fingerprint : kept]))
-    return [{ kind, address, path, ...found, fields, managed: isMarkedFor(found.metadata, hub) }]
+    return [
+      { kind, address, path, ...found, fields, managed: isMarkedFor(found.metadata, hub), ...renamed.get(address) },
+    ]
   })
   const settings = before.filter((one) => 'settings' in one).map((one) => ({ ...one, managed: true }))
   const plan = makePlan(after, [...settings, ...entries], { overwrite: false, shadowing: [] })

@@ -207,7 +207,7 @@ export const RENAME_COMMAND = defineCommand({
   name: 'rename',
   summary: 'Rename an entry or environment variable',
   description:
-    'Renames an entry in plenum.yaml and in Vault. Generated values and older versions are preserved. An environment variable is renamed in plenum.yaml alone, for all environments.',
+    'Renames an entry in plenum.yaml and in Vault. Generated values and older versions are preserved, and the next apply renames it in each other environment. An environment variable is renamed in plenum.yaml alone, for all environments.',
   arguments: { '<old>': ID['<id>'], '<new>': 'the new id' },
   options: CHANGE_OPTIONS,
   examples: ['plenum rename warehouse analytics_warehouse'],

@@ -19,7 +19,7 @@ const PORT = {
   },
 } as const
 const OVERWRITE = {
-  '--overwrite': "overwrite values that were changed outside Plenum, and apply an older checkout's removals",
+  '--overwrite': 'overwrite values that were changed outside Plenum',
 } as const
 const AT_ONCE = {
   '--at-once': 'change team isolation in one step, even if running tasks lose access to secrets',
