@@ -3,7 +3,14 @@
  * secret. Pure, and also runs in the browser.
  */
 import { formOf, isSecretField } from '../airflow/connection-types.ts'
-import { classifyName, findSecrets, hasUuidInUrl, isKeyAsLogin, isSecretHost } from '../airflow/detect/index.ts'
+import {
+  classifyName,
+  findSecrets,
+  hasUuidInUrl,
+  isKeyAsLogin,
+  isPlainValue,
+  isSecretHost,
+} from '../airflow/detect/index.ts'
 import { canonicalJson, type Json, type Sensitive } from '../base/sensitive/index.ts'
 import { splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Reference } from './hub.ts'
@@ -31,6 +38,11 @@ export function isShowable(subject: FieldOfEntry, value: Sensitive<Json>): boole
 
 /** Checks whether a value may be written to plenum.yaml or another file that git tracks. */
 export function isPublishable(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
+  return isPlainValue(value.reveal()) && isConfiguration(subject, value)
+}
+
+/** Guesses from its field, its declaration and its form whether a value is no secret. */
+export function isConfiguration(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   if (isSecretValue(subject, value)) return false
   if (subject.source?.kind === 'literal' || isSetting(subject, value)) return true
   return classifyName(classificationName(subject), textOf(value)).kind === 'configuration'

@@ -1,5 +1,5 @@
 /** Decides which fields of an `Entry` are secret, using the rules in `hub/field-secrecy.ts`. Pure. */
-import { type FieldOfEntry, isPublishable, isShowable } from '../../hub/field-secrecy.ts'
+import { type FieldOfEntry, isConfiguration, isPublishable, isShowable } from '../../hub/field-secrecy.ts'
 import { textOf } from '../../hub/index.ts'
 import { UNREAD, type Value, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
@@ -20,6 +20,10 @@ export function mayShow(entry: Known, type: string, field: string, value: Value)
 
 export function mayPublish(entry: Known, type: string, field: string, value: Value): boolean {
   return isPublishable(fieldOf(entry, type, field), value)
+}
+
+export function looksLikeConfiguration(entry: Known, type: string, field: string, value: Value): boolean {
+  return isConfiguration(fieldOf(entry, type, field), value)
 }
 
 function fieldOf({ kind, id, declared }: Known, type: string, field: string): FieldOfEntry {

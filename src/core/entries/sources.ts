@@ -3,7 +3,7 @@
  *
  * | the field is         | its new value goes to                                                      |
  * |----------------------|----------------------------------------------------------------------------|
- * | a literal, or new    | plenum.yaml; a secret goes only to Vault, and the file gets a `prompt`     |
+ * | a literal, or new    | plenum.yaml if it is plain; else only Vault, and the file gets a `prompt`  |
  * | `env`                | a file in `env_files`                                                      |
  * | `generate`, `prompt` | only Vault                                                                 |
  * | `file`, `vault`      | nowhere: the change is rejected                                            |
@@ -124,11 +124,14 @@ function changeUri(change: SourceChange, changes: Changes): string {
   const resolved = resolveOne(open, declared, URI_FIELD) ?? resolveEntry(declared, open).fields
   const before = [...resolved].flatMap(([name, one]) => (one.kind === 'value' ? [[name, one.value] as const] : []))
   const fields = withChanges(new Map(before), changes)
-  const isPublic = [...fields].every(([name, value]) =>
-    mayPublish(declaredEntry(declared, undefined), type, name, value),
+  const isLiteral = declared.fields.get(URI_FIELD)?.kind === 'literal'
+  // The other parts of a literal are in the file already.
+  const isPublic = [...fields].every(
+    ([name, value]) =>
+      (isLiteral && !changes.has(name)) || mayPublish(declaredEntry(declared, undefined), type, name, value),
   )
-  if (!isPublic && declared.fields.get(URI_FIELD)?.kind === 'literal')
-    throw notEditable(declared.at.file, 'a literal uri must not contain a secret, so change it to `uri: { env: NAME }`')
+  if (!isPublic && isLiteral)
+    throw notEditable(declared.at.file, 'this value may be a secret, so change the literal uri to `uri: { env: NAME }`')
   const uri = formatConnectionUri(parseConnectionJson(declared.id, textOf(assembleData('connection', fields))))
   return changeSource(change, URI_FIELD, uri, isPublic)
 }

@@ -7,7 +7,7 @@ import { readSecret, type SecretData } from '../../vault/index.ts'
 import type { Value } from '../entries/content.ts'
 import type { Entry } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
-import { mayPublish, mayShow, typeOf } from '../entries/secrecy.ts'
+import { looksLikeConfiguration, mayShow, typeOf } from '../entries/secrecy.ts'
 import { isDistinctive } from '../replaced/secrets.ts'
 import { hasParts, innerSecrets, WEBHOOK } from './inner-secrets.ts'
 
@@ -38,7 +38,9 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
     const isSecret =
       isDistinctive(entry, fields, field) ||
       declared?.fields.get(field)?.kind === 'generate' ||
-      (kind !== 'secret' && !mayPublish(entry, type, field, value) && !mayShow(entry, type, field, value)) ||
+      (kind !== 'secret' &&
+        !looksLikeConfiguration(entry, type, field, value) &&
+        !mayShow(entry, type, field, value)) ||
       (field === 'login' && isKeyAsLogin(type, text)) ||
       (isSecretName(name) && hasParts(text)) ||
       WEBHOOK.test(url) ||

@@ -32,6 +32,18 @@ beforeEach(async () => {
   await hub.apply()
 })
 
+it.each([
+  ['db', 'host', 'https://chat.example.com/hooks/madeup'],
+  ['limits', 'value', '{"warn":"https://chat.example.com/madeup"}'],
+  ['db', 'host', 'chat.example.com/madeup'],
+  ['db', 'schema', 'bot123456789:madeup'],
+])('keeps %s %s = %s out of the file, and no apply brings the literal back', async (name, field, value) => {
+  await hub.set(name, field, value)
+  expect(hub.text('trading.yaml')).not.toContain('madeup')
+  await hub.apply()
+  expect([await hub.reveal(name, field), await hub.pending()]).toEqual([value, []])
+})
+
 it("edits a project's own file without writing a secret to it, and `restore` undoes the edit", async () => {
   await hub.change('db', (text) =>
     text.replace('"db"', '"db2"').replace('"timeout": 3', `"timeout": 4, "x": "${CANARY}-9Zq!"`),
