@@ -19,7 +19,7 @@ import {
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, VaultError } from '../../vault/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CommandError, messageOf } from '../../base/findings/failure.ts'
 import { requireUnchanged } from '../store/index.ts'
 import { shown } from '../runtime/open-hub.ts'
 import { warnOfWrittenExpiry } from '../reconcile/expiry.ts'
@@ -166,6 +166,12 @@ export async function propose(
   const version = await (hasSeveralPaths ? withLease(session, { project: entry.project }, write) : write())
   if (summary.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
   return { ...review, status: 'saved', version, unfinished }
+}
+
+/** Runs a step that follows a saved change. Its failure must not hide that the change was saved. */
+export async function afterSaving<T extends EntryChanged>(changed: T, step: () => Promise<T>): Promise<T> {
+  if (changed.status !== 'saved') return changed
+  return step().catch((error: unknown) => ({ ...changed, unfinished: [...changed.unfinished, messageOf(error)] }))
 }
 
 /**

@@ -56,8 +56,9 @@ export async function retireSecretIds(
           },
         )
       if (chosen.length === 0 && (await isRevoked(at, choice))) return { outcome: 'unchanged', steps: [] }
+      const hasNoSecretId = (role: string): boolean => !secretIds.some((one) => one.role === role)
       // Do not echo the input, because the user may have passed the secret ID itself.
-      if (chosen.length === 0 || isComplete === false)
+      if (chosen.length === 0 || isComplete === false || choice.roles?.some(hasNoSecretId))
         throw new CommandError('credentials-unknown', 'no matching secret ID found; nothing was changed', {
           hint: `run ${plenum('credentials')} to list the secret IDs that have not been revoked; add --json to see every accessor`,
         })

@@ -67,6 +67,14 @@ export function declareEntries(
       const entry = await findEntry(session, name)
       if (!isLive(entry.stored)) throw entryMissingError(session, entry)
       await requireNoDuplicateId(session, entry)
+      if (entry.declared !== undefined && (project ?? entry.declared.project) !== entry.declared.project)
+        throw new CommandError(
+          'entry-exists',
+          `${titleOf(entry)} is already declared in project ${entry.declared.project}`,
+          {
+            hint: 'to give it to another project, move its declaration',
+          },
+        )
       entries.push({ ...entry, project: project ?? entry.project })
     }
     const isNew = entries.some(({ declared }) => declared === undefined)

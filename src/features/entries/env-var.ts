@@ -17,7 +17,7 @@ import { FileEdits } from '../../core/entries/file-edits.ts'
 import { entryMissingError, inSession, nameOf, type Session } from '../../core/entries/find.ts'
 import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { denied } from '../../core/entries/refusals.ts'
-import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
+import { afterSaving, type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
 import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
@@ -87,8 +87,11 @@ export async function withDelivery(
   variable: NamedEnvVar,
   changed: EntryChanged,
 ): Promise<EntryChanged> {
-  if (changed.status !== 'saved' || session.target.kind !== 'remote') return changed
-  return { ...changed, afterwards: [...(await deliverySteps(session, variable)), ...(changed.afterwards ?? [])] }
+  if (session.target.kind !== 'remote') return changed
+  return afterSaving(changed, async () => ({
+    ...changed,
+    afterwards: [...(await deliverySteps(session, variable)), ...(changed.afterwards ?? [])],
+  }))
 }
 
 function notesOnNew({ hub, environment }: Session, name: string): string[] {

@@ -15,7 +15,13 @@ import { entryMissingError, inSession, nameOf, type Session, unknownEntryError }
 import type { LoginCheck } from '../rotate/index.ts'
 import { relistEnvVar } from './env-var.ts'
 import { hasSavedDeclaration, undelete } from './remove.ts'
-import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
+import {
+  afterSaving,
+  type ChangeOptions,
+  type EntryChanged,
+  propose,
+  requireChangeable,
+} from '../../core/entries/review.ts'
 import { needsDeclaration, undeclaredWarning } from '../../core/entries/summary.ts'
 import { withStore } from '../../core/entries/write.ts'
 import { undelete as undeleteStored } from '../../core/store/index.ts'
@@ -46,18 +52,22 @@ export function restoreEntry(
     const { entry, variable } = named
     const saved = await restoreVersion(session, { ...named, edits }, version, options)
     const restored = variable !== undefined && edits.changesDeclarations ? await served(session, saved) : saved
-    if (restored.status !== 'saved' || entry.declared?.rotate === undefined) return restored
-    const { Journal } = await import('../../core/rotation/journal.ts')
-    const { checkRotatedEntries } = await import('../rotate/index.ts')
-    if ((await Journal.peek(session, entry))?.open)
-      warn(
-        session.observer,
-        `the rotation of ${titleOf(entry)} is unfinished`,
-        `to keep the restored value, run ${plenum(`rotate ${nameOf(session, entry)} --abandon`)}`,
-      )
-    const [login] = await checkRotatedEntries(session, { names: [`${entry.kind}:${entry.id}`] })
-    return login === undefined ? restored : { ...restored, login }
+    if (entry.declared?.rotate === undefined) return restored
+    return afterSaving(restored, () => withTestedLogin(session, entry, restored))
   })
+}
+
+async function withTestedLogin(session: Session, entry: Entry, restored: EntryChanged): Promise<EntryRestored> {
+  const { Journal } = await import('../../core/rotation/journal.ts')
+  const { checkRotatedEntries } = await import('../rotate/index.ts')
+  if ((await Journal.peek(session, entry))?.open)
+    warn(
+      session.observer,
+      `the rotation of ${titleOf(entry)} is unfinished`,
+      `to keep the restored value, run ${plenum(`rotate ${nameOf(session, entry)} --abandon`)}`,
+    )
+  const [login] = await checkRotatedEntries(session, { names: [`${entry.kind}:${entry.id}`] })
+  return login === undefined ? restored : { ...restored, login }
 }
 
 async function restoreVersion(

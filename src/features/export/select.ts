@@ -62,7 +62,13 @@ export async function selectEntries(
   if (ids.length > 0) {
     const named = new Map<string, Entry>()
     for (const name of ids) for (const one of await entriesNamed(session, scope, wanted, name)) named.set(one.path, one)
-    return { entries: inAirflowFolders(session, [...named.values()]), unseenFolders: [], serviceSecrets: 0 }
+    const entries = inAirflowFolders(session, [...named.values()])
+    const skipped = [...named.values()].find(
+      ({ kind, id }) => !entries.some((one) => one.kind === kind && one.id === id),
+    )
+    if (skipped !== undefined)
+      throw new CommandError('export-incomplete', `${titleOf(skipped)} cannot be exported, so nothing was written`)
+    return { entries, unseenFolders: [], serviceSecrets: 0 }
   }
   const team = hub.teams === 'apart' && project !== undefined ? vaultNameOf(hub, project) : undefined
   const mayBeOwn = (kind: ObjectKind): boolean =>

@@ -1,7 +1,7 @@
 /** Tests the single-entry commands after an interruption, and from an outdated checkout. */
 import { afterEach, expect, it, vi } from 'vitest'
 import { revoke } from '../../../src/api/index.ts'
-import { VaultClient } from '../../../src/vault/index.ts'
+import { VaultClient, VaultError } from '../../../src/vault/index.ts'
 import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
@@ -187,4 +187,31 @@ it('an entry that is not at its declared path is revoked at its actual path, and
   )
   await hub.run((open) => revoke(open, 'connection:prices', agreeing()))
   expect(await hub.read('connections/trading/prices', 'team-trading')).toBe(403)
+})
+
+it.each([
+  ['set', (hub) => hub.set('prices', 'password', `${CANARY}-3`)],
+  ['set of a new environment variable', (hub) => hub.set('trading/API_KEY', undefined, `${CANARY}-3`)],
+  ['add', (hub) => hub.add('feed', `http://app:${CANARY}-3@feed`)],
+  ['restore', (hub) => hub.restore('prices', 1)],
+  ['remove', (hub) => hub.remove('prices')],
+])('%s says that it saved, although Vault goes away right afterwards', async (_, command) => {
+  const hub = await start()
+  await hub.set('prices', 'password', `${CANARY}-2`)
+  const request = Reflect.get(VaultClient.prototype, 'request')
+  const outage = new VaultError('vault-unreachable', 'gone', { method: 'GET', path: '', address: hub.target.address })
+  let isSaved = false
+  vi.spyOn(VaultClient.prototype, 'request').mockImplementation(async function (
+    this: VaultClient,
+    method,
+    path,
+    options,
+  ) {
+    if (isSaved) throw outage
+    const response = await request.call(this, method, path, options)
+    isSaved = method !== 'GET' && /\/(?:data|delete)\/(?:airflow|projects)\//.test(path)
+    return response
+  })
+  const { status, unfinished } = await command(hub)
+  expect([status, unfinished.length > 0]).toEqual(['saved', true])
 })

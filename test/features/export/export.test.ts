@@ -151,6 +151,7 @@ it('with `teams: apart`, exports each entry once and skips an id that two teams 
   const all = await run(hub, 'connections')
   expect([all.status, all.ids()]).toEqual([0, ['broker', 'logs', 'prices', 'warehouse']])
   expect(all.stderr).toContain("skipped airflow/connections/stray: it is not in a team's folder")
+  expect(await run(hub, 'connections broker stray')).toMatchObject({ status: 1, stdout: '' })
 
   await hub.write('connections/analytics/broker', { conn_type: 'http', host: 'their-own' })
   expect((await run(hub, 'connections')).leftOut.toSorted()).toEqual([

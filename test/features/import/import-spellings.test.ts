@@ -3,7 +3,7 @@
  * DAGs next to the source do, find the same ids when run again, and lose none in the clean-up.
  */
 import { spawnSync } from 'node:child_process'
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -71,6 +71,31 @@ it('marks the entries that come from environment variables, and no others', asyn
   const declared = readFileSync(join(work, 'plenum.yaml'), 'utf8')
   expect(declared).toContain('berth: ')
   expect(declared.match(/\w+(?=: \{.* # plenum: case-insensitive$)/gm)).toEqual(['pilot_db', 'tide_table'])
+})
+
+it.each([[['typo']], [['pilot_db', 'typo']], [['LOG_LEVEL']]])(
+  'imports nothing and fails with --only %j',
+  async (only) => {
+    put('.env', `${TEXT}LOG_LEVEL=info\n`)
+    const args = [
+      'import',
+      'env-file',
+      '.env',
+      '--port',
+      '0',
+      '--yes',
+      '--json',
+      ...only.flatMap((one) => ['--only', one]),
+    ]
+    const { status, stdout } = await runPlenum(args, { cwd: work, env: { HOME: join(work, 'home') } })
+    expect([status, JSON.parse(stdout).errors[0].code]).toEqual([1, 'entry-unknown'])
+    expect(existsSync(join(work, 'plenum.yaml'))).toBe(false)
+  },
+)
+
+it('imports what each --only names', async () => {
+  const only = ['--only', 'tide_table', '--only', 'pilot_db']
+  expect(ids(await imported('env-file', '.env', ...only))).toEqual(['pilot_db', 'tide_table'])
 })
 
 it('uses --spelling for ids that no DAG refers to', async () => {

@@ -224,6 +224,7 @@ describe('a Vault in plenum.yaml', () => {
     cpSync(place.hub, copy.hub, { recursive: true })
     expect(await sentBy(copy, 'uses')).toEqual([])
     await run(copy, 'trust remove')
+    expect((await run(copy, `trust remove ${place.hub}-typo`)).status).toBe(1)
     expect((await run(copy, 'trust list')).stdout).toContain(`Vault at ${address()} with your Vault token`)
 
     expect((await run(place, 'trust remove')).stderr).toContain('no longer trusted')

@@ -15,6 +15,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { requireOnlyMatched } from '../only.ts'
 
 export async function finishCommand(
   source: ImportSource,
@@ -27,6 +28,7 @@ export async function finishCommand(
   return interruptible(async (signal) => {
     const first = await openImport(source, paths, options, screen, signal)
     reportSelection(first, options, screen)
+    requireOnlyMatched(first, options)
     const current = requireImported(first.hub)
     const { plan, continued, outcome, isApproved } = await cleanUp(current, first, {
       source,

@@ -3,8 +3,7 @@
  * plenum.yaml, and verifies the result. `import check` runs only the verification. `finish` and `undo` are in
  * `import-finish.ts` and `import-undo.ts`.
  */
-import { connectionEnvName, variableEnvName } from '../../../airflow/index.ts'
-import { type ImportReport, isSelected } from '../../../sources/read/index.ts'
+import { type ImportReport } from '../../../sources/read/index.ts'
 import { NOTHING_DONE } from '../../../core/apply/result.ts'
 import { importEntries, checkImport } from '../import.ts'
 import type { ImportOptions, ImportSource } from '../options.ts'
@@ -30,6 +29,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { confirmApply } from '../../../terminal/apply-report.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { requireOnlyMatched } from '../only.ts'
 
 const afterBackend = (): string =>
   `Airflow still reads its old backend, whose other ids were not seen. Once all are imported, remove that backend's settings, and run ${plenum('adopt')} or start Airflow with ${plenum('run')}`
@@ -55,15 +55,10 @@ export async function importCommand(
   return interruptible(async (signal) => {
     const opened = await openImport(source, paths, options, screen, signal)
     const report = reportSelection(opened, options, screen)
+    // A dry run does not ask the backend.
+    if (source !== 'backend' || options.dryRun !== true) requireOnlyMatched(opened, options)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
-      if (mode === 'check' && matchesNothing(options.only ?? [], run)) {
-        screen.fail(
-          'nothing was checked: --only matches no entry in the source or in plenum.yaml',
-          'check the pattern, or omit --only',
-        )
-        return conclude(run, undefined)
-      }
       if (source === 'backend') {
         if (options.dryRun === true) screen.say('to see the plan, omit --dry-run: Plenum asks before it writes')
         else screen.fail(`no entry of the backend was ${mode === 'check' ? 'checked' : 'imported'}`)
@@ -84,18 +79,6 @@ export async function importCommand(
     if (source === 'backend' && status === 0) screen.say(afterBackend())
     return status
   })
-}
-
-/**
- * Detects a mistyped `--only`. A pattern that matches a declared entry is valid, because `import finish` may have
- * removed that entry from the source.
- */
-function matchesNothing(only: readonly string[], { opened, report }: Run): boolean {
-  const { found, leftOut } = report.counts
-  if (only.length === 0 || found > leftOut['not-asked']) return false
-  return !(opened.hub.current?.hub.entries ?? []).some(({ kind, id }) =>
-    isSelected([id, kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)], kind, { only, except: [] }),
-  )
 }
 
 async function readPipe({ io }: Screen): Promise<Sensitive<Buffer>> {

@@ -8,6 +8,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { DRY_RUN } from '../../../terminal/shared-options.ts'
 import { listConsents, withdrawConsents } from '../trust.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
 
 export function list({ processEnv }: GlobalOptions, screen: Screen): number {
   const trusted = listConsents(processEnv)
@@ -25,6 +27,10 @@ export function remove(
 ): number {
   const folder = given ?? (hub === undefined ? nearestHub() : findHub(hub))?.folder ?? process.cwd()
   const removed = withdrawConsents(folder, processEnv, dryRun)
+  if (given !== undefined && removed.length === 0)
+    throw new CommandError('call-wrong', visible(`no trusted addresses for ${given}`), {
+      hint: `run ${plenum('trust list')} to see the folders`,
+    })
   if (dryRun)
     return concludeDryRun(
       screen,
