@@ -15,7 +15,7 @@ const EXEMPT =
   /^cli\/|^server\/|\/cli\/(?:spec|options)\.ts$|\.(?:test|helper|case)\.ts$|\/(?:wait-program|team-policy|terraform|init\/template|model\/vault-service|session-hints|command-line)\.ts$/
 const DOCUMENTATION = new Set(['happened', 'fix', 'description', 'help', 'summary'])
 
-function typedIn(node, isInFunction = false, key = undefined): string[] {
+function typedIn(node, isInFunction = false, key = ''): string[] {
   if (node === null || typeof node !== 'object') return []
   const text =
     node.type === 'TemplateLiteral'

@@ -25,7 +25,7 @@ const hintWith = (...others: string[]): string =>
  * The hint for an `external` entry that is missing from Vault. Use this generic form when the names of the hub's
  * environments are not available.
  */
-export const externalHintText = (): string => hintWith()
+export const defaultExternalHint = (): string => hintWith()
 
 /** Returns a text such as `postgres: host, login, password`. */
 export function describeShape({ type, fields }: Shape): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { externalHintText } from '../../hub/index.ts'
+import { defaultExternalHint } from '../../hub/index.ts'
 import { planDocument } from './document.ts'
 import type { Change, Plan } from './plan.ts'
 import { renderPlan, type RenderPlanOptions } from './render.ts'
@@ -97,7 +97,7 @@ describe('renderPlan', () => {
       '                        name another',
       '  x connection  gone    declared as external, but not found in Vault',
       '  x variable    gone    declared as external, but not found in Vault',
-      ...externalHintText()
+      ...defaultExternalHint()
         .split('\n')
         .map((line) => `${' '.repeat(24)}${line}`),
       '',

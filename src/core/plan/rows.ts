@@ -1,5 +1,5 @@
 /** Builds the text of each row of a plan. `render.ts` aligns and colours the rows. */
-import { externalHintText, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
+import { defaultExternalHint, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
 import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { revertsHint, revertsText } from './held-back.ts'
@@ -105,7 +105,7 @@ export function missingRow(address: Address, { restoreHints, addHints }: Pick<Pl
     tone: 'bad',
     text,
     note: '',
-    hint: restoreHints?.[address] ?? addHints?.[address] ?? externalHintText(),
+    hint: restoreHints?.[address] ?? addHints?.[address] ?? defaultExternalHint(),
   }
 }
 

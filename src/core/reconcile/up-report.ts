@@ -1,5 +1,5 @@
 /** The result of `plenum up` as plain data, which the detached process sends to the waiting parent process. */
-import { externalHintText } from '../../hub/index.ts'
+import { defaultExternalHint } from '../../hub/index.ts'
 import { type Drift, type Plan, revertsHint, revertsText } from '../plan/index.ts'
 import type { VerifyReport } from '../verify/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
@@ -84,7 +84,7 @@ export function leftAloneOf(
   { drifted, blocked, missing, restoreHints, addHints }: Plan,
   {
     driftHint = planOrOverwrite(),
-    missingHint = externalHintText(),
+    missingHint = defaultExternalHint(),
   }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
 ): LeftAlone[] {
   return [

@@ -11,6 +11,7 @@ import { withClient } from '../../vault/with-client.ts'
 import { checkEnvironment, type Connected, type Intent } from './check-environment.ts'
 import { refreshEnvFiles } from './refresh-env.ts'
 import { isSessionOnly } from './session-only.ts'
+import { inEnvironment } from '../../base/system/selection.ts'
 
 export interface VaultWork<T> extends HoldOptions {
   /** A running Vault that the caller has already located. */
@@ -26,7 +27,11 @@ export interface VaultWork<T> extends HoldOptions {
   readonly work: (endpoint: Endpoint, client: VaultClient) => Promise<T>
 }
 
-export async function withVault<T>(options: VaultWork<T>): Promise<T> {
+export function withVault<T>(options: VaultWork<T>): Promise<T> {
+  return inEnvironment(options.hub.environment, () => openSession(options))
+}
+
+async function openSession<T>(options: VaultWork<T>): Promise<T> {
   const { hub, env, as, intent, prepare, readOnly = false } = options
   // `onlyToken` means that Plenum is acting for another user. Never start a server in that case, because `work` would
   // run with a root token instead of the user's token.

@@ -1,5 +1,5 @@
 /** Hints for when Airflow or a service cannot read an entry from Vault. */
-import { externalHintText } from '../../hub/index.ts'
+import { defaultExternalHint } from '../../hub/index.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 /** For a local Vault that lacks several values. */
@@ -12,7 +12,7 @@ export const fillHint = (): string =>
  */
 export function missingHint(external: boolean): string {
   return external
-    ? externalHintText()
+    ? defaultExternalHint()
     : `the entry is declared but missing from Vault: run ${plenum('apply')} to write it, or to see why it cannot be written`
 }
 

@@ -164,7 +164,9 @@ function requireKnownValues({ draft, deployment: { files } }: Project, chart: Ch
   if (shared.includes(last) && !isWired) {
     const problem = `other releases also use ${last} and would be connected to this Vault too`
     if (tool === 'helm' || doubt?.includes('*') === true)
-      throw new NotWirable(`${problem}. Specify the values files for this release`, [`${withFiles} --file FILE`])
+      throw new NotWirable(`${problem}. Specify the values files for this release`, [
+        rerunAdopt(...withFiles.flags, '--file FILE'),
+      ])
     throw new NotWirable(
       `${problem}. Give this release values of its own, which come last${tool === 'flux' ? ', such as a patch file with `spec.values: {}` in its overlay' : ''}`,
       [rerunAdopt()],

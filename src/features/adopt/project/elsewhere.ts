@@ -9,7 +9,7 @@ import { HUB_FILE, shown, type EnvironmentOptions } from '../../../core/runtime/
 import { Project } from './project.ts'
 import { repositoryOf } from '../../../base/system/git.ts'
 import { isInside } from '../../../base/system/programs.ts'
-import { plenum } from '../../../base/findings/command-line.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 export function whereToRun(
   path: string,
@@ -24,15 +24,17 @@ export function whereToRun(
       ? [`--release ${chart?.release ?? 'NAME'} --namespace ${chart?.namespace ?? 'NAME'}`]
       : []
   const withFiles = (folder: string, one: Deployment): string =>
-    [
-      `plenum adopt ${from(folder)}`,
-      ...one.files.map((file) => `--file ${from(resolve(path, file))}`),
-      ...flags,
-      ...namesOf(one),
-    ].join(' ')
+    commandLine(
+      [
+        `adopt ${from(folder)}`,
+        ...one.files.map((file) => `--file ${from(resolve(path, file))}`),
+        ...flags,
+        ...namesOf(one),
+      ].join(' '),
+    )
   if (deployments.length > 1) {
     const commands = deployments.map((one) =>
-      one.isNamed === true ? withFiles(path, one) : `plenum adopt ${from(resolve(path, one.home))}`,
+      one.isNamed === true ? withFiles(path, one) : commandLine(`adopt ${from(resolve(path, one.home))}`),
     )
     if (new Set(commands).size > 1 || deployments[0].kind === 'helm')
       return {

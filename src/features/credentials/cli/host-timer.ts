@@ -9,6 +9,8 @@ import { findUnconnected, refreshHostEnvs, renewAirflowHost } from '../host/rene
 import { reportLookups } from '../host/report.ts'
 import type { RenewFlags } from './options.ts'
 import { purposeOfRole } from '../../../hub/access/host-roles.ts'
+import { withSelection } from '../../../base/system/selection.ts'
+import { readHostLogin } from '../../../core/hosts/login-file.ts'
 
 export async function renewOnHost(
   loginFile: string,
@@ -31,7 +33,9 @@ export async function renewOnHost(
       `Vault's settings are missing or overridden in ${unit}`,
       'check its start script, or invite this host again',
     )
-  return interruptible((signal) => renewAndReport(resolve(loginFile), { signal, unconnected }, screen))
+  return withSelection({ environment: readHostLogin(resolve(loginFile)).environment }, () =>
+    interruptible((signal) => renewAndReport(resolve(loginFile), { signal, unconnected }, screen)),
+  )
 }
 
 async function renewAndReport(

@@ -17,6 +17,8 @@ import { type ComposePlan, joinCompose, planComposeJoin } from '../host/join-com
 import { joinRunner, planRunnerJoin } from '../host/join-runner.ts'
 import { purposeOfRole } from '../../../hub/access/host-roles.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { withSelection } from '../../../base/system/selection.ts'
+import type { Invitation } from '../../../core/hosts/invitation.ts'
 
 export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
   const { host, lifetime: lifetimeMs } = options
@@ -38,6 +40,10 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
 
 export async function join(given: JoinFlags, screen: Screen): Promise<number> {
   const invitation = await readInvitation('airflow', screen)
+  return withSelection({ environment: invitation.environment }, () => joinWith(invitation, given, screen))
+}
+
+async function joinWith(invitation: Invitation, given: JoinFlags, screen: Screen): Promise<number> {
   const isPlain = (given.compose ?? given.user ?? given.python ?? given.overwrite) === undefined
   const options = isPlain ? { ...given, ...earlierJoin(invitation) } : given
   const python = options.python === undefined ? undefined : resolve(options.python)

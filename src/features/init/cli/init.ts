@@ -17,7 +17,7 @@ import { addService, type ServiceOptions, wantsService } from './service.ts'
 import type { FoundVersion } from '../template.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { mayShareStore } from '../../../terminal/share-store.ts'
-import { plenum } from '../../../base/findings/command-line.ts'
+import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
 type Options = GlobalOptions & InitOptions & Pick<AttachOptions, 'newStore'> & ServiceOptions
 
@@ -79,7 +79,7 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
   const attached = await attachStore(found, {
     ...options,
     observer: screen,
-    approve: (problem) => mayShareStore(problem, 'plenum init', options, screen),
+    approve: (problem) => mayShareStore(problem, commandLine('init'), options, screen),
   })
   const store = 'store' in attached ? attached.store : ''
   if (options.dryRun === true) {

@@ -36,7 +36,7 @@ const MAIN = fileURLToPath(
 export async function startDetached(hub: OpenHub, screen: Screen, options: readonly string[]): Promise<Detached> {
   prepareHome(hub)
   const log = openSync(hub.run.serverLog, 'w', 0o600)
-  const args = ['up', '--hub', hub.hub.folder, '-e', hub.environment, '--no-color', '--report-to-parent', ...options]
+  const args = ['up', '-e', hub.environment, '--no-color', '--report-to-parent', ...options]
   const child = spawn(process.execPath, [...process.execArgv, MAIN, ...args], {
     env: screen.io.env,
     detached: true,

@@ -245,6 +245,8 @@ async function upHere(
 async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen): Promise<number> {
   const { port, overwrite, atOnce, debug } = options
   const { pid, report: first } = await startDetached(hub, screen, [
+    // As typed, because the child's messages suggest commands with it.
+    ...(options.hub === undefined ? [] : ['--hub', options.hub]),
     '--port',
     String(port),
     ...(overwrite === true ? ['--overwrite'] : []),
