@@ -67,9 +67,11 @@ async function timeReads({ cwd }, agentAddress, reads, print) {
     method: 'POST',
     body: JSON.stringify({ role_id, secret_id }),
   })
-  const headers = { 'x-vault-token': (await login.json()).auth.client_token }
+  const direct = (await login.json()).auth.client_token
+  const ofAgent = readFileSync(join(cwd, '.plenum/credentials/dev/airflow/client_token'), 'utf8')
   print(`\n| ${reads} reads, one after the other | p50 ms | p99 ms |\n|---|---|---|`)
   for (const [name, address] of Object.entries({ 'embedded server': url, agent: agentAddress })) {
+    const headers = { 'x-vault-token': name === 'agent' ? ofAgent : direct }
     const client = new Client(address)
     const times = []
     while (times.length < reads) {

@@ -12,7 +12,7 @@ const TYPED =
 
 /** Help, the server and the texts of generated files know no selected environment. */
 const EXEMPT =
-  /^cli\/|^server\/|\/cli\/(?:spec|options)\.ts$|\.(?:test|helper|case)\.ts$|\/(?:wait-program|team-policy|terraform|init\/template|model\/vault-service|session-hints|command-line)\.ts$/
+  /^cli\/|^server\/|\/cli\/(?:spec|options)\.ts$|\.(?:test|helper|case)\.ts$|\/(?:wait-program|team-policy|terraform|init\/template|model\/vault-service|command-line)\.ts$/
 const DOCUMENTATION = new Set(['happened', 'fix', 'description', 'help', 'summary'])
 
 function typedIn(node, isInFunction = false, key = ''): string[] {

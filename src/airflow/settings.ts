@@ -88,10 +88,12 @@ export interface SettingsOptions extends BackendOptions {
    */
   readonly isWorkerLocal?: boolean | undefined
   /**
-   * The port of `plenum agent` on 127.0.0.1. If set, Airflow reads secrets through the agent and needs no credentials
-   * or files.
+   * The port of `plenum agent` on 127.0.0.1. If set, Airflow reads secrets through the agent and needs no Vault
+   * credentials.
    */
   readonly agentPort?: number | undefined
+  /** The file with the agent's token. Undefined for a sidecar, which only its own pod can reach. */
+  readonly agentTokenFile?: string | undefined
   readonly page?: PageOptions | undefined
   /** Undefined keeps the provider's class: see core/runtime/backend-choice.ts. */
   readonly backend?: BackendChoice | undefined
@@ -301,13 +303,18 @@ export function platformKwargs(options: BackendOptions, { kind, role, tokenFile 
   )
 }
 
-/** A dummy Vault token. The provider requires a token, but `plenum agent` ignores it. */
+/** A dummy Vault token. The provider requires a token, but a sidecar ignores it. */
 export const AGENT_TOKEN = 'ignored-by-plenum-agent'
 
-function agentKwargs(options: BackendOptions, port: number): Kwargs {
+/** Whether these kwargs are the ones that Plenum generates for its agent. */
+export function isForAgent({ token, token_path: path }: Readonly<Record<string, unknown>>): boolean {
+  return token === AGENT_TOKEN || (typeof path === 'string' && path.endsWith('/client_token'))
+}
+
+function agentKwargs({ agentTokenFile, ...options }: SettingsOptions, port: number): Kwargs {
   const plain = { namespace: undefined, caCert: undefined, clientCert: undefined, skipVerify: false }
   return kwargsWith(
-    { auth_type: 'token', token: AGENT_TOKEN },
+    { auth_type: 'token', ...(agentTokenFile === undefined ? { token: AGENT_TOKEN } : { token_path: agentTokenFile }) },
     { ...options, ...plain, address: `http://127.0.0.1:${port}`, authMount: 'token' },
   )
 }

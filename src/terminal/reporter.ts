@@ -61,7 +61,6 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
       }
       // Ignore these events here, because each command prints them in its own format.
       case 'connected':
-      case 'session-only':
       case 'planned':
       case 'applied':
       case 'declared':

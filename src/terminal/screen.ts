@@ -22,7 +22,6 @@ import type { Io } from './io.ts'
 import { forTerminal, paintFor } from './paint.ts'
 import { askSecret } from './question.ts'
 import { createReporter, type Messages } from './reporter.ts'
-import { withoutIssuing } from './session-hints.ts'
 
 export interface ScreenOptions {
   readonly argv: readonly string[]
@@ -71,22 +70,19 @@ const INDENT = ' '.repeat('plenum: '.length)
 
 export function createScreen(options: ScreenOptions): Screen {
   const { argv, io, json = false, quiet = false, color } = options
-  let isSessionOnly = false
-  const calls = (text: string) => (isSessionOnly ? withoutIssuing(text) : text)
   const wanted = color && supportsColor(io)
   const out = paintFor(wanted && io.stdout.isTTY === true)
   const err = paintFor(wanted && io.stderr.isTTY === true)
-  const toStderr = (text: string) => io.stderr.write(`${forTerminal(calls(text))}\n`)
+  const toStderr = (text: string) => io.stderr.write(`${forTerminal(text)}\n`)
   const tell = (text: string, hint: string | undefined, code: string | undefined) => {
     const message = text.replaceAll('\n', visible)
     toStderr(code === undefined ? message : `${message}  ${err.dim(`[${code}]`)}`)
     if (hint !== undefined) for (const line of hint.split('\n')) toStderr(`${INDENT}${line}`)
   }
-  const replacer = (key: string, value: unknown) => {
+  const replacer = (_key: string, value: unknown) => {
     // A command's result may include its options, and the options include the process environment. Omit the
     // environment, because it contains secrets.
-    if (value === io.env) return undefined
-    return key === 'hint' && typeof value === 'string' ? calls(value) : value
+    return value === io.env ? undefined : value
   }
   let documented = false
   const interactive = !json && io.stderr.isTTY === true && io.stdin.isTTY === true
@@ -139,7 +135,6 @@ export function createScreen(options: ScreenOptions): Screen {
     connection: () => connection,
     tell(event) {
       if (event.kind === 'connected') connection = event
-      if (event.kind === 'session-only') isSessionOnly = true
       tellEvent ??= createReporter(screen)
       tellEvent(event)
     },

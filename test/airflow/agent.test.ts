@@ -2,6 +2,7 @@
  * Both Airflow versions run DAGs through one agent while Vault is down. During the outage, a listener on Vault's port
  * counts connection attempts. `npm run soak -- agent` makes the outage longer.
  */
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -132,6 +133,23 @@ it("gives a container its env_vars, but not the role's login", async ({ skip }) 
   const mounts = airflow.volumes.map(({ target }) => target)
   const found = await runInService(project, 'airflow', ['grep', '-rlFf', '-', ...mounts], { input })
   expect(found).toMatchObject({ status: 1, out: '' })
+})
+
+it.for(AIRFLOW_LINES)('gives Airflow %s a cached value only with the token', async (line) => {
+  const hub = await startHub(hubText(await freePort(), 'planted-symbols'))
+  const settings = JSON.parse((await hub.plenum(['airflow', 'config', 'json'])).out)
+  const code =
+    'from airflow.configuration import get_custom_secret_backend as backend; print(backend().get_variable("symbols"))'
+  const lookUp = () =>
+    spawnSync(pythonOf(line), ['-c', code], { env: { ...environmentOf(hub.folder), ...settings }, encoding: 'utf8' })
+  const allowed = lookUp()
+  expect(allowed.stdout, allowed.stderr).toContain('planted-symbols')
+  writeFileSync(join(hub.role, 'client_token'), 'another-token')
+  expect(lookUp()).toMatchObject({
+    status: 1,
+    stdout: expect.not.stringContaining('planted-symbols'),
+    stderr: expect.stringMatching(/Vault Authentication Error|rejected Airflow's login/),
+  })
 })
 
 it("fails verify for a rejected login, although the agent's token still works", async () => {

@@ -124,6 +124,7 @@ describe('in an environment other than dev', () => {
   async function broken(breakIt: (name: string) => Promise<unknown>): Promise<[Place, string]> {
     const place = newHub('team_day: monday')
     expect(await plenum(place, ['up', '-e', 'staging', '--yes', '-q'], TOKEN)).toMatchObject({ status: 0, stderr: '' })
+    expect((await plenum(place, ['credentials', 'renew', 'airflow', '-e', 'staging'], TOKEN)).status).toBe(0)
     await breakIt(place.name)
     const { status, stdout } = await plenum(place, staging, TOKEN)
     expect(status).toBe(1)
@@ -167,7 +168,7 @@ describe('in an environment other than dev', () => {
     const args = ['verify', '--hub', place.hub, '-e', 'staging', '--json']
     const { stdout } = await plenum(elsewhere, args, TOKEN)
     const { hint } = JSON.parse(stdout).checks.find(({ code }) => code === 'role-secret-id')
-    await follow(elsewhere, commandsIn(hint).slice(0, 1), TOKEN)
+    await follow(elsewhere, [['apply', '--hub', place.hub, '-e', 'staging'], ...commandsIn(hint).slice(1, 2)], TOKEN)
     expect((await plenum(elsewhere, args, TOKEN)).status).toBe(0)
   })
 })

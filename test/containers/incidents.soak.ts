@@ -186,7 +186,7 @@ it('ends the access of a stolen Airflow host', async () => {
   await expectEnded(laptop, status, copy)
 })
 
-it('ends the access of an administrator who had set up production with `plenum up`', async () => {
+it('ends the access of an administrator whose laptop has the logins of Airflow and the pipeline', async () => {
   const commands = commandsOf('incidents', 'Remove an administrator')
   const [rotate, status] = commands.splice(-2)
   const [rekey] = commandsOf('backup', 'Replace the key shares')
@@ -197,12 +197,9 @@ it('ends the access of an administrator who had set up production with `plenum u
   // Either administrator can decrypt the one share.
   await laptop.run(`age-keygen -o ~/plenum.key; age-keygen -y ~/plenum.key >~/holders; echo ${holder} >>~/holders`)
   await install((line) =>
-    line
-      .replace('age-keygen -o', 'age-keygen -y')
-      .replace(' --no-credentials', '')
-      .replace('plenum apply', 'plenum up')
-      .replace('--holder age1…', '--holder ~/holders'),
+    line.replace('age-keygen -o', 'age-keygen -y').replace('--holder age1…', '--holder ~/holders'),
   )
+  await laptop.run('plenum credentials renew airflow ci -e prod')
   await laptop.type('plenum cluster harden -e prod --admin second', asSecond)
   const { stdout: stdin } = await laptop.run('tar --create plenum.yaml cluster | base64')
   await desk.run('git init --quiet; base64 --decode | tar --extract', { stdin })

@@ -43,7 +43,7 @@ it('takes at most ten commands until Airflow reads over TLS', async () => {
   expect(JSON.parse(stdout)).toMatchObject({ url: 'https://vault.example.com:8200', verify: expect.any(String) })
 })
 
-it("leaves no login on the operator's machine, and removes those of `plenum up`", async () => {
+it("leaves no login on the operator's machine, even after `plenum up`", async () => {
   const expectNone = async () => {
     expect((await laptop.run('find ~ -name secret_id')).stdout).toBe('')
     expect((await laptop.run('plenum credentials -e prod')).stdout).not.toContain(laptop.name)
@@ -51,8 +51,6 @@ it("leaves no login on the operator's machine, and removes those of `plenum up`"
   await laptop.run('plenum verify -e prod && plenum test --all -e prod && plenum cluster status -e prod')
   await expectNone()
   await laptop.run('plenum up -e prod --yes')
-  expect((await laptop.run('plenum credentials -e prod')).stdout).toContain(laptop.name)
-  await follow(laptop, blocksIn(pagePart('operate/credentials.md', { from: "## Remove a laptop's logins" })))
   await expectNone()
   expect(await lookUpLogin(airflow)).toEqual(FIRST_LOGIN)
 })

@@ -24,6 +24,7 @@ import { startTestServer } from '../../src/api/testing.ts'
 import { lookupSelf, openSecrets, sensitive } from '../../src/vault/index.ts'
 import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { field, openTarget } from '../support/target.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-connect-'))
 const HOW = { observer: plenum.silent, signal: new AbortController().signal, approve: async () => true }
@@ -143,7 +144,7 @@ projects:
 `,
   )
   const hub = open({ VAULT_TOKEN: target.token })
-  await up(hub)
+  await withEveryLogin(folder, 'prod', () => up(hub))
   const operator = await issue(roleOf(accessOf(hub.hub, hub.target), { kind: 'operator' }).name)
   login = { HUB_ROLE_ID: operator.role_id, HUB_SECRET_ID: operator.secret_id }
   for (const role of timerRoles(hub)) {

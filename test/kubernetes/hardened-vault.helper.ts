@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { hardenCluster, initCluster } from '../../src/api/index.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { type Cluster, startCluster } from './cluster.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 export function startServers(): Promise<[Cluster, KeyedCluster]> {
   return Promise.all([startCluster(), keyedCluster(1, { server: 'vault', seal: 'shamir' })])
@@ -10,7 +11,7 @@ export function startServers(): Promise<[Cluster, KeyedCluster]> {
 
 export async function prepareVault(cluster: Cluster, vault: KeyedCluster): Promise<void> {
   await initCluster(vault.hub, vault.how())
-  await hardenCluster(vault.hub, vault.how())
+  await withEveryLogin(vault.at('.'), 'prod', () => hardenCluster(vault.hub, vault.how()), ['backup', 'renew'])
   const body = {
     kubernetes_host: cluster.address,
     kubernetes_ca_cert: cluster.ca,

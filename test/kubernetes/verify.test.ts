@@ -15,6 +15,7 @@ import { newPlace, type Place, plenum, usePlaces } from '../support/hub-place.he
 import { GO_SETTINGS, PROGRAMS } from '../support/real-server.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
 import { CHART, type Cluster, NO_CLUSTER, startCluster } from './cluster.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 usePlaces()
 
@@ -224,7 +225,7 @@ async function install(values: string, ...sets: readonly string[]): Promise<void
 }
 
 it('reports why it cannot reach the cluster, and does not run kubectl without the flag', async () => {
-  const up = await run(['up', '--yes'])
+  const up = await withEveryLogin(place.hub, 'prod', () => run(['up', '--yes']))
   expect(up.status, up.said).toBe(0)
   expect(up.said).toContain('only their own and shared entries (2 not tested)')
   const plain = await run(['verify'])

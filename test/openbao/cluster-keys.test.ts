@@ -37,6 +37,7 @@ import {
 import { failureOf, type KeyedCluster, keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
 import { previewIn } from '../support/dry-run.helper.ts'
 import { startOidcIssuer } from '../vault/oidc.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 async function signIn(hub, how) {
   const authenticate = async (at) => passwordSession(at, administrator(how.admin), await how.password(false))
@@ -179,7 +180,8 @@ describe('a node with Shamir shares', () => {
       if (seen.size < seen.add(path).size) throw new Error('cut off')
     })
     let failure = 'cut off'
-    while (failure.includes('cut off')) failure = await failureOf(hardenCluster(c.hub, c.how()))
+    const harden = () => withEveryLogin(c.at('.'), 'prod', () => hardenCluster(c.hub, c.how()), ['backup', 'renew'])
+    while (failure.includes('cut off')) failure = await failureOf(harden())
     expect(failure).toBe('none')
     expect([...seen]).toEqual(expect.arrayContaining(['sys/mounts/secret', 'auth/token/revoke-self']))
     expect(await failureOf(firstRootToken(c.hub, c.how()))).toMatch(/^cluster-root-refused/)

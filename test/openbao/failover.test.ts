@@ -13,6 +13,7 @@ import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const SOAK = process.env['PLENUM_TEST_FAILOVER']
 const IS_VAULT = SOAK === 'vault'
@@ -26,7 +27,7 @@ beforeAll(async () => {
   await initCluster(c.hub, c.how())
   await hardenCluster(c.hub, c.how())
   declare(['environments', 'dev'], { vault: 'embedded' })
-  await plenum('up -e prod --yes')
+  await withEveryLogin(c.at('.'), 'prod', () => plenum('up -e prod --yes'))
 })
 afterAll(async () => {
   endWriters()

@@ -9,6 +9,7 @@ import { createChildToken, loginUser, noToken, staticToken } from '../../src/vau
 import { callsIn, LOST_MACHINE } from '../support/emergency-page.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const SECOND = 'canary-password-of-second'
 
@@ -27,7 +28,7 @@ it('invalidates all credentials on the lost machine', async () => {
   const c = await keyedCluster(1)
   onTestFinished(() => c.stop())
   await initCluster(c.hub, c.how())
-  await onOldLaptop(() => hardenCluster(c.hub, c.how()))
+  await onOldLaptop(() => withEveryLogin(c.at('.'), 'prod', () => hardenCluster(c.hub, c.how())))
   const read = (path: string) => readFileSync(c.at(path), 'utf8')
   const run = async (call: string, status = 0): Promise<string> => {
     const asks = /^(?:revoke|people remove|cluster (?:harden|config)|credentials retire)/.test(call) ? ['--yes'] : []
@@ -112,6 +113,7 @@ it('invalidates all credentials on the lost machine', async () => {
   await invite('link dave')
   expect([await signsIn('dave', SECOND), await signsIn('dave', replaced)]).toEqual([false, false])
   await run('cluster harden')
+  await run('credentials renew airflow')
   for (let tries = 0; tries < 6; tries += 1) await works('auth/approle/login', lost.airflow)
   expect(await run('credentials')).toMatch(/^airflow .* person:second on /m)
   expect((await run('people')).match(/^administrator +\w+/gm)).toEqual(['administrator  second'])

@@ -32,6 +32,7 @@ import { endAll, SyncHub } from '../support/sync-place.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const DAY = 86_400_000
 const CANARY = 'planted-in-a-watched-hub'
@@ -94,7 +95,7 @@ beforeAll(async () => {
   hub = plenum.openHub({ hub: c.hub.hub.file, environment: 'prod' }, plenum.silent)
   await plenum.initCluster(hub, c.how())
   await plenum.unsealCluster(hub, c.how())
-  await plenum.hardenCluster(hub, c.how())
+  await withEveryLogin(c.at('.'), 'prod', () => plenum.hardenCluster(hub, c.how()), ['backup', 'renew'])
   await apply()
   writeMonitoringFiles(hub, { mailTo: 'ops@example.com', smtp: 'localhost:25', runbook: '{{', observer: plenum.silent })
   server = await startTestServer({ mount: null })

@@ -26,7 +26,7 @@ async function requireChief({ world }: Context): Promise<void> {
   await prod.request('POST', `auth/${MOUNT}/users/chief`, { password: `${CANARY}chief`, token_policies: AS_CHIEF })
 }
 
-/** Runs `cluster harden` on a separate machine, because the timers' credentials would replace the operators' logins. */
+/** Runs `cluster harden` on the administrator's machine. */
 function harden({ world }: Context, options: string): Action {
   const at = world.chief
   at.declaration = world.alice.declaration

@@ -21,6 +21,7 @@ import { CANARY, type Declaration, entriesOf, firstDeclaration, VARIABLES } from
 import { type Interference, Network, type Traffic } from './network.helper.ts'
 import { postgresProvider, type Provider, scriptProvider } from './provider.helper.ts'
 import { type Contents, Vault } from './vault.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 /** Staging shares prod's Vault, under a prefix. */
 export const ENVIRONMENTS = ['dev', 'prod', 'staging'] as const
@@ -183,16 +184,24 @@ export class World {
     argv.splice(argv.includes('--') ? argv.indexOf('--') : argv.length, 0, '--hub', at.folder)
     let status = 0
     let restoreFiles: (() => void)[] = []
-    const traffic = await this.#network.carry(
-      {
-        ...interference,
-        onCut: () => void (restoreFiles = [at.folder, join(this.folder, 'backups')].map(saveFiles)),
-        // Advance the clock faster after a cut, so that a polling command reaches its deadline.
-        onRequest: (isCutOff) => this.pass(isCutOff ? 10_000 : 10),
-      },
-      async () => void (status = await unlessStuck(line, run(argv, io), () => output)),
-    )
-    for (const restore of restoreFiles) restore()
+    const carry = () =>
+      this.#network.carry(
+        {
+          ...interference,
+          onCut: () => void (restoreFiles = [at.folder, join(this.folder, 'backups')].map(saveFiles)),
+          // Advance the clock faster after a cut, so that a polling command reaches its deadline.
+          onRequest: (isCutOff) => this.pass(isCutOff ? 10_000 : 10),
+        },
+        async () => void (status = await unlessStuck(line, run(argv, io), () => output)),
+      )
+    const command = async (): Promise<Traffic> => {
+      const seen = await carry()
+      for (const restore of restoreFiles) restore()
+      return seen
+    }
+    // The checkouts also stand for the machines of the roles' clients.
+    const issues = /^(?:up|cluster harden) -e prod /.test(line)
+    const traffic = await (issues ? withEveryLogin(at.folder, 'prod', command) : command())
     return { ...traffic, status, output, stdout }
   }
 

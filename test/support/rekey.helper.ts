@@ -115,7 +115,7 @@ export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' 
       vi.stubEnv('VAULT_TOKEN', undefined)
     }
     await plenum('cluster harden --identity a.key --password-file - --yes')
-    await plenum('apply --yes')
+    for (const line of ['apply --yes', 'credentials renew airflow', 'backup setup']) await plenum(line)
     await backUp()
     firstBackup = readdirSync(at('backups')).flatMap((name) => /^(.*)\.snap\.age$/.exec(name)?.[1] ?? [])[0]
     replace('first-keys', KEYS)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { ConfinedHub } from '../vault/confined.helper.ts'
 import { field } from './target.helper.ts'
+import { withEveryLogin } from './every-login.helper.ts'
 
 export const BOTH = ['prod', 'staging'] as const
 
@@ -37,7 +38,8 @@ export class SharedVaultHub extends ConfinedHub {
   }
 
   async up(): Promise<this> {
-    for (const environment of BOTH) await this.ok(`up -e ${environment} --trust --yes`)
+    for (const environment of BOTH)
+      await withEveryLogin(this.place.hub, environment, () => this.ok(`up -e ${environment} --trust --yes`))
     return this
   }
 

@@ -17,6 +17,7 @@ import {
 } from '../../src/api/index.ts'
 import type { Applied, OpenHub, Plan, PlanHubOptions, VerifyReport } from '../../src/api/index.ts'
 import { field, openTarget, type Target } from './target.helper.ts'
+import { withEveryLogin } from './every-login.helper.ts'
 
 export const PROJECTS: string = `
 trading:
@@ -103,7 +104,10 @@ export class TeamsHub {
   async up(how: How = {}): Promise<this> {
     const hub = this.open()
     const place = await placeToBringUp(hub, { observer: silent })
-    const report = place.kind === 'there' ? await bringUpThere(hub, place.endpoint, doing(how)) : undefined
+    const report =
+      place.kind === 'there'
+        ? await withEveryLogin(this.folder, 'dev', () => bringUpThere(hub, place.endpoint, doing(how)))
+        : undefined
     if (report === undefined) throw new Error('nothing was brought up')
     assert.deepEqual([...report.apply.notDone, ...report.leftAlone, ...problemsOf(report.verify)], [])
     assert(isAllWell(report))

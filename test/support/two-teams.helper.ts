@@ -12,6 +12,7 @@ import { type Ran, runPlenum } from './plenum.helper.ts'
 import { field } from './target.helper.ts'
 import { LATER, type Merge, UNDECLARED, type Write } from './team-writes.helper.ts'
 import { TeamsHub } from './teams.helper.ts'
+import { withEveryLogin } from './every-login.helper.ts'
 
 const PROJECTS = '{ barges: { file: barges.yaml }, cranes: { file: cranes.yaml } }'
 const secret = (name: string): string => `canary-${name}-of-cranes`
@@ -78,7 +79,7 @@ export class TwoTeams {
     await target.request('POST', `${name}/metadata/${AT}/cranes/added`, { body: { custom_metadata } })
     await target.request('DELETE', `${name}/data/${AT}/cranes/retired`)
 
-    const up = await this.#run(['up', '--yes'], { VAULT_TOKEN: target.token })
+    const up = await withEveryLogin(folder, 'dev', () => this.#run(['up', '--yes'], { VAULT_TOKEN: target.token }))
     assert.equal(up.status, 0, up.stdout + up.stderr)
     for (const role of ['ci-barges', 'team-barges', 'project-barges']) this.#tokens.set(role, await hub.tokenOf(role))
     const person = await target.request('POST', 'auth/token/create', {

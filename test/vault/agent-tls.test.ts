@@ -1,6 +1,6 @@
 /** `plenum agent` in front of a Vault that uses TLS and requires a client certificate. */
 import { once } from 'node:events'
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -50,7 +50,8 @@ it('needs only its credential folder, and treats a server with a different certi
   onTestFinished(async () => void (await agent.stop()))
   await expect.poll(() => agent.said(), PATIENT).toContain('serving plenum-tls-airflow')
   const url = `http://127.0.0.1:${port}/v1/secret/data/airflow/variables/key`
-  const read = async () => (await fetch(url, { headers: { 'x-vault-token': 'any' } })).json()
+  const token = readFileSync(join(worker, 'client_token'), 'utf8')
+  const read = async () => (await fetch(url, { headers: { 'x-vault-token': token } })).json()
   const data = { data: { value: CANARY } }
   await expect.poll(read, PATIENT).toMatchObject({ data, warnings: null })
 

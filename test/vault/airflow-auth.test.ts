@@ -11,6 +11,7 @@ import { certify } from '../support/certificate.helper.ts'
 import { newPlace, type Place, plenum, usePlaces, work } from '../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
 import { makeIssuer, podClaims, startTokenReviews } from './platform.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 usePlaces()
 
@@ -154,7 +155,7 @@ it("logs in as a pod's service account, and keeps the AppRole until the new role
     const tokenFile = join(work, 'pod-token')
     const write = (account: string): void => writeFileSync(tokenFile, issuer.token(podClaims('airflow', account)))
     const place = makeHub('pods', '')
-    expect((await run(place, ['up', '--yes'])).status).toBe(0)
+    expect((await withEveryLogin(place.hub, 'prod', () => run(place, ['up', '--yes']))).status).toBe(0)
     expect(await readAsAirflow(place)).toContain(PASSWORD)
 
     await vault.request('POST', 'sys/auth/cluster', { body: { type: 'kubernetes' } })

@@ -9,6 +9,7 @@ import { airflowInService, composeServices, NO_COMPOSE } from '../airflow/compos
 import { certify } from '../support/certificate.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { startVaultWithTls } from '../support/real-server.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const CANARY = 'planted-behind-tls'
 const hub = mkdtempSync(join(tmpdir(), 'plenum-elsewhere-'))
@@ -44,7 +45,7 @@ beforeAll(async () => {
   const projects = { shop: { variables: { key: { env: 'KEY' } }, secrets: { api: { token: { env: 'KEY' } } } } }
   const text = stringify({ version: 1, hub: 'tls', airflow, environments: { prod }, projects })
   writeFileSync(join(hub, 'plenum.yaml'), text)
-  const { stderr } = await plenum('up --yes')
+  const { stderr } = await withEveryLogin(hub, 'prod', () => plenum('up --yes'))
   expect(stderr).toContain("Copy .plenum/credentials/prod/airflow to /etc/plenum/airflow on Airflow's machines")
   await plenum('monitor setup')
 })

@@ -41,6 +41,7 @@ beforeAll(async () => {
   hub.execute(await hub.ok('admin --offline --with-rotate --with-backup --with-monitor'))
   await hub.signIn()
   await hub.ok('up --yes')
+  await hub.ok('credentials renew ci sync')
 })
 afterAll(async () => {
   endWriters()

@@ -16,6 +16,7 @@ import { runPlenum } from '../support/plenum.helper.ts'
 import { type RealServer, startRealServer } from '../support/real-server.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { previewIn } from '../support/dry-run.helper.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const CANARY = 'planted-for-a-service'
 /** Does not count as loopback, but leads to this test's own server when `verify` tries the address. */
@@ -69,7 +70,7 @@ beforeAll(async () => {
     }`,
   )
   declare()
-  await plenum('up --yes')
+  await withEveryLogin(hub, 'prod', () => plenum('up --yes'))
 })
 afterAll(async () => {
   await vault.stop()

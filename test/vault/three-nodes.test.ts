@@ -13,6 +13,7 @@ import { runPlenum } from '../support/plenum.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
 import { firstRootToken } from '../../src/features/cluster/keys/root-token.ts'
 import { readRaftMembers, staticToken, writePolicy } from '../../src/vault/index.ts'
+import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const PATIENT = { timeout: 100_000, interval: 500 }
 const SHOP_KEY = 'canary-shop-key'
@@ -75,7 +76,7 @@ it('finishes hardening after the leader dies, and reports the dead node', async 
   const dead = (await clusterStatus(c.hub, c.how())).nodes.findIndex(({ state }) => state === 'active')
   const approve = () => c.nodes.kill(`vault-${dead + 1}`).then(() => true)
   expect(await failureOf(hardenCluster(c.hub, { ...c.how(), approve }))).toMatch(/^(?:none|cluster-not-hardened)/)
-  await hardenCluster(c.hub, c.how())
+  await withEveryLogin(c.at('.'), 'prod', () => hardenCluster(c.hub, c.how()), ['backup', 'renew'])
   const { nodes, errors, rootTokens, members } = await clusterStatus(c.hub, c.how())
   expect([nodes[dead]?.state, errors[0]?.code, rootTokens, members?.length]).toEqual([
     'unreachable',

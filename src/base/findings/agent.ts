@@ -1,7 +1,7 @@
 /** Error codes for `plenum agent`. */
 export const AGENT = {
   'agent-folder': {
-    happened: '`agent.json` in the credential folder is missing, unreadable or invalid',
+    happened: '`agent.json` or `agent_token` in the credential folder is missing, unreadable or invalid',
     fix: 'set `agent` for the environment in `plenum.yaml`, run `plenum up`, and start the agent with a read-only role',
   },
   'agent-address': {
@@ -10,8 +10,9 @@ export const AGENT = {
     fix: 'check whether the agent is already running. If not, choose another address with `--port` or `--socket`',
   },
   'agent-loopback': {
-    happened: "the agent listens on a TCP port, so any user on this machine can read secrets with the agent's role",
-    fix: 'run each role on its own machine or pod, or use `--socket`',
+    happened:
+      "the agent's credential folder has no `agent_token`, so any user on this machine can read secrets with the agent's role",
+    fix: '[give the clients the token](credentials.md#the-agents-token), and then the agent',
   },
   'agent-outage': {
     happened:

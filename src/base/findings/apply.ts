@@ -122,7 +122,7 @@ export const APPLY = {
   },
   'role-secret-id': {
     happened: 'a role in use has no live secret ID',
-    fix: "run `plenum up` to issue one, and give it to the role's clients",
+    fix: "invite the host of the role's clients, or issue one with `plenum credentials renew ROLE` and give it to them. For a local Vault, run `plenum up`",
   },
   'rotation-admins': {
     happened: "tasks or services can read a rotation rule's `admin`",

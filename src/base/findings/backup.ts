@@ -119,7 +119,7 @@ export const BACKUP = {
   'backup-unrecorded': {
     happened:
       'warning: the backup was taken but could not be recorded in Vault, so `plenum cluster status` does not show it',
-    fix: 'run the backup with the role that `plenum cluster harden` creates, or with a token that has [the same permissions](backups.md#backup-permissions)',
+    fix: 'run the backup with the role that `plenum backup setup` creates, or with a token that has [the same permissions](backups.md#backup-permissions)',
   },
   'backup-target-in-use': {
     happened:

@@ -97,7 +97,7 @@ export const COMMAND = {
   },
   'credentials-missing': {
     happened: "a role's credentials were not found on this machine",
-    fix: 'run `plenum up -e <environment>` to issue new credentials. If you meant to use the embedded server but `VAULT_ADDR` points elsewhere, unset `VAULT_ADDR`',
+    fix: 'run `plenum up` for a local Vault, or `plenum credentials renew ROLE` for an external one. If you meant to use the embedded server but `VAULT_ADDR` points elsewhere, unset `VAULT_ADDR`',
   },
   'platform-token-missing': {
     happened:

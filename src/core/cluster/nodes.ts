@@ -16,7 +16,6 @@ import { type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { withClient } from '../../vault/with-client.ts'
-import { isSessionOnly } from '../runtime/session-only.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export interface NodesOptions extends OperationOptions {
@@ -81,7 +80,6 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
     )
   const addresses = described === undefined ? declared : own
   const { keys = join(clusterPath(where), 'keys'), waitMs = 120_000, observer, signal } = options
-  if (isSessionOnly(hub)) observer.tell({ kind: 'session-only' })
   return { hub, endpoint, addresses, hasAllNodes: described !== undefined, described, keys, waitMs, observer, signal }
 }
 

@@ -14,6 +14,8 @@ export interface AgentFile extends FolderVault {
   readonly role: string
   readonly mount: string
   readonly port?: number | undefined
+  /** If true, the agent opens its port only if the folder has `agent_token`. */
+  readonly requiresToken?: true | undefined
   readonly outageMs: number
   readonly refreshMs: number
   /** The name of a PEM file in the folder, with a client certificate and its key. */
@@ -33,6 +35,7 @@ const FILE = z.object({
   authority: z.string().optional(),
   mount: z.string(),
   port: z.int().min(1).max(65_535).optional(),
+  requiresToken: z.literal(true).optional(),
   outageMs: z.number().positive(),
   refreshMs: z.number().positive(),
   certificate: z.string().optional(),

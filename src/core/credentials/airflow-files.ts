@@ -75,13 +75,11 @@ export function filesOnAirflow(hub: OpenHub, role: HubRole): CredentialFiles {
   return parent === undefined ? airflowCredentialFiles(hub, role) : credentialFiles(join(parent, shortRoleName(role)))
 }
 
-/**
- * Checks whether the role's Airflow settings refer to files that exist only on Airflow's machines. Always false for a
- * role that uses `plenum agent`, because settings for the agent refer to no files.
- */
+/** Checks whether the role's Airflow settings refer to files that exist only on Airflow's machines. */
 export function needsOtherMachine(hub: OpenHub, role: HubRole): boolean {
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
-  return airflowCredentialsDir(hub) !== undefined && !hasAgent && !existsSync(filesOnAirflow(hub, role).kwargs)
+  const { clientToken, kwargs } = filesOnAirflow(hub, role)
+  return airflowCredentialsDir(hub) !== undefined && !existsSync(hasAgent ? clientToken : kwargs)
 }
 
 export function caPathOnAirflow(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): string | undefined {
@@ -127,9 +125,11 @@ export function caseInsensitiveFor({ hub }: OpenHub, { purpose }: HubRole): Decl
 export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): ComposeService {
   const files = filesOnAirflow(hub, role)
   const options = settingsOptions(hub, role, endpoint)
+  // Only this user may read the mounted files.
+  const user = airflowCredentialsDir(hub) === undefined ? process.getuid?.() : 'unknown'
   if (options.agentPort !== undefined) {
-    const mounts = options.packageFolder === undefined ? [] : [options.packageFolder]
-    return { settings: secretsSettings(options), user: undefined, mounts, host: undefined, sharesNetwork: true }
+    const mounts = [files.clientToken, ...(options.packageFolder === undefined ? [] : [options.packageFolder])]
+    return { settings: secretsSettings(options), user, mounts, host: undefined, sharesNetwork: true }
   }
   if (hasVaultService(hub) && role.login === undefined) {
     const source = `./${relative(hub.hub.folder, composePaths(hub, role).mounted)}`
@@ -144,8 +144,7 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
   const needsFolder = platform === undefined || hasFiles
   return {
     settings: secretsSettings({ ...options, kwargsFile: listens ? files.containerKwargs : files.kwargs }),
-    // Only this user may read the mounted files.
-    user: airflowCredentialsDir(hub) === undefined ? process.getuid?.() : 'unknown',
+    user,
     mounts: [
       ...(needsFolder ? [files.folder] : []),
       ...(caCert === undefined || caCert === files.caFile ? [] : [caCert]),
@@ -169,16 +168,13 @@ export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoi
   // Kubernetes can project only service account tokens into a pod. If the role is not bound to a service account, its
   // token comes from an issuer outside the cluster.
   const isProjected = login !== undefined && login.tokenFile !== KUBERNETES_TOKEN && (accounts?.length ?? 0) > 0
+  const direct = [...(login === undefined ? (['kwargsFile'] as const) : []), 'caCert', 'clientCert'] as const
   return {
     role: role.name,
     settings: secretsSettings({ ...options, packageFolder: undefined }),
-    files: [
-      ...(login === undefined ? (['kwargsFile'] as const) : []),
-      'caCert' as const,
-      'clientCert' as const,
-    ].flatMap((name) => {
+    files: (options.agentPort === undefined ? direct : (['agentTokenFile'] as const)).flatMap((name) => {
       const [source, target] = [here[name], options[name]]
-      return source === undefined || target === undefined || options.agentPort !== undefined ? [] : { source, target }
+      return source === undefined || target === undefined ? [] : { source, target }
     }),
     serviceAccount: accounts?.find((name) => !name.includes('*')),
     token: isProjected
@@ -347,6 +343,7 @@ export function settingsOptions(
     authMount: locationOfRole(role).mount,
     kwargsFile: files.kwargs,
     agentPort,
+    agentTokenFile: files.clientToken,
     isLocal: hub.target.kind === 'remote' ? undefined : true,
     backend: airflow.backend,
     packageFolder: hasFolder && needsPackage(hub, role) ? folder : undefined,

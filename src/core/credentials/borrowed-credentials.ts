@@ -1,50 +1,40 @@
 /**
- * Gets temporary credentials so that a team's CI pipeline can run `plenum verify`. The pipeline must log in as the
- * team's workers and services, but does not have their credential files. It therefore requests secret IDs that expire
- * after a minute. These secret IDs are never written to disk.
+ * Gets temporary credentials for checks that must log in as a role whose login is not on this machine. These secret IDs
+ * expire after a minute, and are never written to disk.
  */
+import { mapBounded } from '../../base/concurrency/index.ts'
 import { durationMs } from '../../base/text/duration.ts'
-import { VERIFY_SECRET_ID_TTL, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
+import { VERIFY_SECRET_ID_TTL, type HubAccess, type HubRole } from '../../hub/index.ts'
 import { generateSecretId, readRoleId, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
-import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
-import type { OpenHub } from '../runtime/open-hub.ts'
-import { unlessDenied } from '../apply/index.ts'
+import type { Credentials } from '../runtime/credential-files.ts'
+import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
+import { isRoleRevoked } from './revocation-guards.ts'
 
 interface Borrowing {
   readonly access: HubAccess
   readonly operator: () => VaultClient
-  readonly project: string | undefined
   readonly signal: AbortSignal
 }
 
-/**
- * Requests short-lived credentials for the project's roles, skipping roles that already have credentials on this
- * machine or that the token may not borrow. Returns an empty map unless `teams: apart` is set and a single project is
- * being verified.
- * @throws {CommandError | VaultError}
- */
+/** Skips the roles that log in without a secret ID, are revoked, or that the token may not borrow. @throws {VaultError} */
 export async function borrowCredentials(
-  hub: OpenHub,
-  { access, operator, project, signal }: Borrowing,
-): Promise<Map<HubRole, Credentials>> {
-  if (hub.hub.teams !== 'apart' || project === undefined) return new Map()
-  const lacking = access.roles
-    .filter((role) => projectOfRole(role) === project && role.purpose.kind !== 'team-ci')
-    .filter((role) => readCredentials(hub.run.credentials(hub.environment, shortRoleName(role))) === undefined)
-  return borrowEach(lacking, { access, operator, signal })
-}
-
-/** Skips the roles that log in without a secret ID, or that the token may not borrow. @throws {VaultError} */
-export async function borrowEach(
   roles: readonly HubRole[],
-  { access, operator, signal }: Omit<Borrowing, 'project'>,
+  { access, operator, signal }: Borrowing,
 ): Promise<Map<HubRole, Credentials>> {
-  const borrowed = new Map<HubRole, Credentials>()
-  for (const role of roles.filter(({ login }) => login === undefined)) {
-    const credentials = await unlessDenied(() => borrowOne(operator(), access, role, signal))
-    if (typeof credentials === 'object') borrowed.set(role, credentials)
-  }
-  return borrowed
+  const wanted = roles.filter(({ login }) => login === undefined)
+  if (wanted.length === 0) return new Map()
+  const client = operator()
+  const issuePath = ({ name }: HubRole): string => `auth/${access.authMount}/role/${name}/secret-id`
+  const policyPath = ({ name }: HubRole): string => `sys/policies/acl/${name}`
+  // Ask first, because denied requests count towards the monitor's alerts.
+  const may = await capabilitiesOn(client, [...wanted.map(issuePath), ...wanted.map(policyPath)], signal)
+  const allowed = wanted.filter((role) => may(issuePath(role), 'update') !== false)
+  const borrowed = await mapBounded(allowed, client.pace, async (role) => {
+    if (may(policyPath(role), 'read') !== false && (await isRoleRevoked(client, role.name, signal))) return []
+    const credentials = await unlessDenied(() => borrowOne(client, access, role, signal))
+    return typeof credentials === 'object' ? [[role, credentials] as const] : []
+  })
+  return new Map(borrowed.flat())
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Issues the credentials of each AppRole role and writes them to files. The role ID is read from Vault. A new secret ID
- * is generated only if the stored one is unknown to Vault, has expired or is about to expire.
+ * Issues the credentials that this machine keeps, and writes them to files. The role ID is read from Vault. A new secret
+ * ID is generated only if the stored one is unknown to Vault, has expired or is about to expire.
  *
  * A replaced secret ID is not destroyed here, because running clients still use it. See features/credentials/retire.ts.
  */
@@ -33,6 +33,7 @@ import { caCopy } from './ca-copies.ts'
 import { issuerMetadata, OWNER } from './issuer.ts'
 import { isRoleRevoked } from './revocation-guards.ts'
 import { roleFiles } from '../runtime/role-files.ts'
+import { storesLogin } from '../runtime/stored-logins.ts'
 import { type Endpoint, isDeclared } from '../runtime/endpoint.ts'
 import { readClusterId } from '../../vault/cluster-id.ts'
 import { pendingOfRole } from './pending-revocations.ts'
@@ -82,6 +83,8 @@ export interface IssueOptions extends PreviewOptions {
   readonly clusterId: string | undefined
   /** The person for whom the root token acts, as `person:NAME`. */
   readonly owner?: string | undefined
+  /** The roles whose login the user asked for, besides those that this machine has or uses. */
+  readonly requested?: readonly HubRole[] | undefined
   readonly now: number
   readonly signal?: AbortSignal
 }
@@ -120,9 +123,9 @@ export async function previewCredentials(options: Omit<IssueOptions, 'clusterId'
 }
 
 /** Returns the roles whose credentials are stored on this machine. */
-function rolesWithFiles({ hub, access, endpoint }: Pick<IssueOptions, 'hub' | 'access' | 'endpoint'>) {
+function rolesWithFiles({ hub, access, endpoint, requested }: Omit<IssueOptions, 'clusterId'>) {
   return access.roles.flatMap((role) => {
-    const files = role.login === undefined ? roleFiles(hub, role, endpoint.storeId) : undefined
+    const files = storesLogin(hub, role, requested) ? roleFiles(hub, role, endpoint.storeId) : undefined
     return files === undefined ? [] : [{ role, files }]
   })
 }

@@ -1,6 +1,6 @@
 /**
- * Writes the files that the hub's clients need on this machine: Airflow's settings, and credentials for every role that
- * needs them.
+ * Writes the files that the hub's clients need on this machine: the credentials of the roles that `storesLogin`
+ * selects, and Airflow's settings.
  */
 import { existsSync } from 'node:fs'
 import { labelForContainers } from '../../base/system/selinux.ts'
@@ -15,6 +15,7 @@ import { WRITER } from '../runtime/credential-files.ts'
 import { servesContainers } from '../runtime/served.ts'
 import { rememberPort } from '../runtime/embedded/ports.ts'
 import { prepareRunFolder } from '../runtime/run-folder.ts'
+import { storesLogin } from '../runtime/stored-logins.ts'
 import { timerRoles } from './timer-roles.ts'
 import { airflowCredentialFiles, airflowSettings } from './airflow-files.ts'
 import { caCopy } from './ca-copies.ts'
@@ -36,14 +37,25 @@ export async function writeReaderCredentials(
     client,
     signal,
     owner,
-  }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>> & Pick<IssueOptions, 'owner'>,
+    requested,
+  }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>> & Pick<IssueOptions, 'owner' | 'requested'>,
 ): Promise<WrittenReaderFiles> {
   const hub = await withRecordedBackend(open, { client, signal })
   prepareRunFolder(hub.run)
   const { storeId } = endpoint
   const now = Date.now()
   const clusterId = await issuerId(endpoint)
-  const credentials = await issueCredentials({ client, hub, access, endpoint, clusterId, now, signal, owner })
+  const credentials = await issueCredentials({
+    client,
+    hub,
+    access,
+    endpoint,
+    clusterId,
+    now,
+    signal,
+    owner,
+    requested,
+  })
   if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
   const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
   for (const { short } of timerRoles(hub)) {
@@ -55,6 +67,7 @@ export async function writeReaderCredentials(
     ...access.roles.filter(({ purpose }) => purpose.kind === 'project'),
     ...readersOf(access).filter(isVaultRole),
   ]) {
+    if (role.login === undefined && !storesLogin(hub, role, requested)) continue
     writeClientFiles(filesOfRole(readRoleFolder(hub, role, endpoint, clusterId ?? storeId)))
     await labelForContainers(airflowCredentialFiles(hub, role).mounted, hub.env.all())
   }

@@ -8,6 +8,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { addressAt, readPort } from '../runtime/embedded/ports.ts'
 import { requireCredentials } from '../runtime/role-files.ts'
 import { readServerFile } from '../runtime/embedded/server-file.ts'
+import { agentTokenOf } from './agent-token.ts'
 import { airflowCredentialFiles, type AirflowEndpoint, servesPage, settingsOptions } from './airflow-files.ts'
 import { servicesOf } from './managed-files.ts'
 import { writerSettings } from './plugin-files.ts'
@@ -44,6 +45,7 @@ export function readRoleFolder(
     settingsFiles: [files.settings, ...(isCentral ? [hub.run.airflowEnv(hub.environment)] : [])],
     pageLogin: readPageLogin(hub, role),
     plugin: isCentral && hub.hub.airflow.compose === true ? readPlugin(hub) : undefined,
+    agentToken: hub.target.agent && agentTokenOf(files),
     hasPod: isAirflow && existsSync(files.pod),
     services: isAirflow ? servicesOf(files) : [],
   }

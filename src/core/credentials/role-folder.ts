@@ -21,6 +21,7 @@ import { asPlatformLogin, type HubRole, shortRoleName, type VaultTarget } from '
 import { type FolderVault, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
 import { type CredentialFiles, credentialFiles, type Credentials, MOUNTED } from '../runtime/credential-files.ts'
 import { AGENT_FILE, type AgentFile } from './agent-file.ts'
+import type { AgentToken } from './agent-token.ts'
 import { type AirflowEndpoint, jsonEnvLine, listensForContainers } from './airflow-files.ts'
 import { caCopy } from './ca-copies.ts'
 import type { ClientFile } from './client-file.ts'
@@ -64,6 +65,8 @@ export interface RoleFolder {
   readonly pageLogin: RoleLogin | undefined
   /** Only with `airflow.compose`, for the role of the API server. */
   readonly plugin?: Plugin | undefined
+  /** Only if the environment has `agent`. */
+  readonly agentToken?: AgentToken | undefined
   /** Whether `plenum airflow config` has created the folder for a Kubernetes Secret. */
   readonly hasPod: boolean
   /** The managed services for which `plenum airflow config` has written settings. */
@@ -80,7 +83,7 @@ export function filesOfRole(folder: RoleFolder): ClientFile[] {
   return [
     ...caCopy(files, authorityOf(endpoint)).map((file) => ({ ...file, isSpare: usesOriginal })),
     ...(hasAgent || options !== undefined ? clientCertificate(files.certificate, endpoint) : []),
-    agentFile(folder),
+    ...agentFiles(folder),
     ...(service === undefined
       ? []
       : [serviceFile(files, { format: 1, clusterId: service.clusterId, ...folderVault(folder), ...service })]),
@@ -116,11 +119,11 @@ function serviceFile({ folder }: CredentialFiles, content: ServiceFile): ClientF
   return { path: join(folder, SERVICE_FILE), format: 'service', text: jsonText(content) }
 }
 
-function agentFile(folder: RoleFolder): ClientFile {
-  const { role, files, mount, endpoint } = folder
+function agentFiles(folder: RoleFolder): ClientFile[] {
+  const { role, files, mount, endpoint, agentToken: token } = folder
   const { agent } = folder.target
   const path = join(files.folder, AGENT_FILE)
-  if (agent === undefined) return absent(path)
+  if (agent === undefined || token === undefined) return [path, files.agentToken, files.clientToken].map(absent)
   const login = asPlatformLogin(role.login)
   const content: AgentFile = {
     format: 1,
@@ -129,11 +132,17 @@ function agentFile(folder: RoleFolder): ClientFile {
     certificate: endpoint.connection.clientKey && basename(files.certificate),
     mount,
     port: agent.ports[shortRoleName(role)],
+    requiresToken: token.isRequired || undefined,
     outageMs: durationMs(agent.outage) ?? 0,
     refreshMs: durationMs(agent.refresh) ?? 0,
     platform: login && { mount: login.mount, tokenFile: login.tokenFile },
   }
-  return { path, format: 'agent', text: jsonText(content) }
+  const tokenFiles = token.isRequired ? [files.clientToken, files.agentToken] : [files.clientToken]
+  const mayBeMissing = !token.isRequired
+  return [
+    ...tokenFiles.map((one): ClientFile => ({ path: one, format: 'exact', text: token.value, mayBeMissing })),
+    { path, format: 'agent', text: jsonText(content) },
+  ]
 }
 
 export function pageLoginFile(folder: string, login: RoleLogin | undefined): ClientFile {

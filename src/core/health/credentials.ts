@@ -158,7 +158,7 @@ export async function checkLiveSecretIds({ session, roles, watched }: CheckConte
 }
 
 /**
- * Whether somebody must act before a secret ID expires. `plenum up` and `cluster harden` issue some that may never be
+ * Whether somebody must act before a secret ID expires. Some that are stored on a machine may never be
  * used. A host replaces its own, and `checkPipelines` watches the one that a pipeline is known to use.
  */
 function isReliedOn(

@@ -30,6 +30,7 @@ import {
   listensForContainers,
   servesPage,
 } from '../credentials/airflow-files.ts'
+import { addTokenHint } from '../credentials/agent-token.ts'
 import { rejectsVault } from '../credentials/ca-copies.ts'
 import { compareFiles, type FileDifference, readClientFile } from '../credentials/compare-files.ts'
 import { meaningOfChange, type Surroundings } from '../credentials/file-meaning.ts'
@@ -41,6 +42,7 @@ import { readCredentials } from '../runtime/credential-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
+import { storesLogin } from '../runtime/stored-logins.ts'
 import { type CheckResult, THIS_MACHINE } from '../../hub/formats/check-result.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -73,7 +75,7 @@ export async function checkRoleFiles(
     .filter((role) => isRoleInUse(hub, role) && !hasExternalLogin(role))
     // Pods get these from the generated values file.
     .filter((role) => role.login === undefined || session.target.chartValues === undefined)
-    .filter((role) => endpoint.kind !== 'remote' || existsSync(airflowCredentialFiles(session, role).folder))
+    .filter((role) => endpoint.kind !== 'remote' || isHere(session, role))
   const paths = here.flatMap(({ name, login }) => (login === undefined ? [roleIdPath(name), lookupPath(name)] : []))
   const may = client === undefined || paths.length === 0 ? () => false : await capabilitiesOn(client, paths, signal)
   const results = await mapBounded(here, endpoint.connection.pace, async (role) => {
@@ -84,6 +86,16 @@ export async function checkRoleFiles(
     return findings.map((finding) => ({ code: 'role-files', subject, evidence: THIS_MACHINE, ...finding }))
   })
   return results.flat()
+}
+
+/** A role with a sidecar's image and a platform login is in a pod, whose port no other user reaches. */
+function isOnPort({ agent }: OpenHub['target'], role: HubRole): boolean {
+  return agent?.ports[shortRoleName(role)] !== undefined && (agent.image === undefined || role.login === undefined)
+}
+
+function isHere(hub: OpenHub, role: HubRole): boolean {
+  const files = airflowCredentialFiles(hub, role)
+  return existsSync(files.folder) && (role.login !== undefined || storesLogin(hub, role))
 }
 
 /** Whether these results say that the role's stored secret ID is invalid, or could not be looked up. */
@@ -114,7 +126,8 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
   const refusal = await refusalToAsk(at, role)
   if (refusal !== undefined) return [refusal]
   const endpoint = endpointForClients(at, at.endpoint)
-  const files = filesOfRole(readRoleFolder(at, role, endpoint)).filter(({ text }) => text !== undefined)
+  const roleFolder = readRoleFolder(at, role, endpoint)
+  const files = filesOfRole(roleFolder).filter(({ text }) => text !== undefined)
   const differences = compareFiles(files).filter((one, _, all) => !isOfLaterRelease(at, one, all))
   const findings = await checkLogin(at, role)
   // A pipeline may hold just a role's credentials, in order to verify. No client reads that folder.
@@ -125,6 +138,12 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
   for (const difference of isLoginOnly ? [] : differences)
     for (const one of await judge(at, difference))
       findings.push(isDispensable(at, difference) && one.state === 'problem' ? { ...one, state: 'warning' } : one)
+  if (roleFolder.agentToken?.isRequired === false && isOnPort(at.target, role))
+    findings.push({
+      state: 'problem',
+      message: `the agent of role ${shortRoleName(role)} answers every local user, because ${shown(roleFolder.files.agentToken)} is missing`,
+      hint: addTokenHint(),
+    })
   if (!isStopped && listensForContainers(at) && endpoint.containers === undefined && isReader(role.purpose))
     findings.push({
       state: 'not-checked',

@@ -1,6 +1,15 @@
 /** Checks that each role in use has a live secret ID. It asks Vault, so it needs no credential files. */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type Hub, type HubRole, isReader, isRoleInUse, shortRoleName } from '../../hub/index.ts'
+import {
+  accessOf,
+  AUTH_MOUNT,
+  type Hub,
+  type HubRole,
+  isConfined,
+  isReader,
+  isRoleInUse,
+  shortRoleName,
+} from '../../hub/index.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { servedSecrets } from '../../hub/rotation-admins.ts'
 import { listSecretIds, type VaultClient } from '../../vault/index.ts'
@@ -10,7 +19,7 @@ import { unlessRoleGone } from '../credentials/holdings.ts'
 import { isLive } from '../credentials/secret-ids.ts'
 import { type OpenHub } from '../runtime/open-hub.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
-import { isSessionOnly } from '../runtime/session-only.ts'
+import { issueCommand, storesLogin } from '../runtime/stored-logins.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 const lookupPath = ({ name }: HubRole): string => `auth/${AUTH_MOUNT}/role/${name}/secret-id-accessor/lookup`
@@ -57,11 +66,12 @@ export async function checkSecretIds(
 }
 
 function issueHint(hub: OpenHub, role: HubRole): string {
-  if (!isSessionOnly(hub))
-    return `run ${plenum('up', hub.environment)} to issue one, and give it to the role's clients, or invite their host again`
-  const invite = `invite their host with \`${commandLine('credentials invite', hub.environment)} --host NAME`
+  const issue = `run ${issueCommand(hub, role)} to issue one, and give it to the role's clients`
+  if (storesLogin(hub, role)) return `${issue}, or invite their host again`
+  if (isConfined(hub.target)) return issue
+  const { purpose } = role
   const name = shortRoleName(role)
-  if (role.purpose.kind !== 'project')
-    return `${invite}${isReader(role.purpose) && name !== 'airflow' ? ` ${name}` : ''}\``
-  return `${invite} --project ${role.purpose.project}\`. Without Compose, run ${plenum(`credentials renew ${name}`, hub.environment)} and move the role's folder there`
+  const named = isReader(purpose) && name !== 'airflow' ? ` ${name}` : ''
+  const choice = purpose.kind === 'project' ? ` --project ${purpose.project}` : named
+  return `invite their host with \`${commandLine('credentials invite', hub.environment)} --host NAME${choice}\`. If it cannot join, ${issue}`
 }

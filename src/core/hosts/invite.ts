@@ -75,7 +75,7 @@ export function requireInvitable(
       'administrator-needed',
       "a host's login is a new role and policy, which only Vault's administrator may write with `confined: true`",
       {
-        hint: `issue credentials with ${plenum('up')} and copy their folder to the host, or use platform authentication`,
+        hint: `issue credentials with ${plenum('credentials renew ROLE')} and copy their folder to the host, or use platform authentication`,
       },
     )
 }
@@ -152,7 +152,7 @@ function vaultOf({ target, endpoint }: InvitingSession, purpose: HostPurpose): H
   if (target.kind !== 'remote' || clientCert !== undefined)
     throw usageError(
       'this Vault is used with a client certificate, which an invitation cannot deliver',
-      `issue credentials with ${plenum('up')} and copy their folder to the host`,
+      `issue credentials with ${plenum('credentials renew ROLE')} and copy their folder to the host`,
     )
   const first = (purpose === 'airflow' ? target.airflowAddress : undefined) ?? target.address
   return {

@@ -78,7 +78,7 @@ export function sidecarOf(
     refreshMs: durationMs(agent.refresh) ?? 0,
     platform: { mount: login.mount, tokenFile: direct.platform.tokenFile },
   }
-  const { settings } = secretsSettings({ ...direct, agentPort: port })
+  const { settings } = secretsSettings({ ...direct, agentPort: port, agentTokenFile: undefined })
   return {
     container: containerOf(agent.image, file),
     settings: settings.filter(({ key }) => key.endsWith('backend_kwargs')),

@@ -58,6 +58,8 @@ export interface UpReport {
     readonly copy?: { readonly from: string; readonly to: string } | undefined
     /** With `airflow_auth: external`: the policy that Airflow's login needs. `file` is then not written. */
     readonly policy?: string | undefined
+    /** Airflow's roles whose login and settings file are not on this machine. */
+    readonly elsewhere?: readonly string[]
   }
   /** Set if teams have their own roles: the settings file for each role that Airflow logs in with. */
   readonly teams?:

@@ -1,4 +1,4 @@
-/** Verifies a hub with the credentials on this machine. Each lookup runs as the role that performs it in practice. */
+/** Verifies a hub with stored or borrowed credentials. Each lookup runs as the role that performs it in practice. */
 import { dirname } from 'node:path'
 import { accessOf, type HubAccess, type HubRole, platformMethods } from '../../hub/index.ts'
 import { podLogins } from '../../hub/access/job-account.ts'
@@ -17,7 +17,7 @@ import { connect } from '../runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { expiryOf } from '../../vault/kv2-expiry.ts'
 import { warnOfExpiry } from './expiry.ts'
-import { isSessionOnly } from '../runtime/session-only.ts'
+import { checksOf } from '../verify/checks.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 export interface VerificationOptions extends OperationOptions {
@@ -73,7 +73,11 @@ export async function verifyWithCredentials(
     borrowed.has(role) ? undefined : requireCredentials(hub, role, endpoint.storeId)
   const expiries = new Map<string, number | undefined>()
   try {
-    if (!(user instanceof Error)) borrowed = await borrowCredentials(hub, { access, operator, project, signal })
+    if (endpoint.kind === 'remote' && !(user instanceof Error)) {
+      const roles = [...checksOf(hub.hub, access, project).keys()]
+      const lacking = roles.filter((role) => missingCredentials(hub, role, endpoint) !== undefined)
+      borrowed = await borrowCredentials(lacking, { access, operator, signal })
+    }
     const report = await withStep(observer, 'verify', (onProgress) =>
       verifyHub({
         hub: hub.hub,
@@ -141,9 +145,7 @@ export function missingCredentials(hub: OpenHub, role: HubRole, endpoint: Endpoi
     return new Elsewhere("only this host's timer has the login", 'the running containers are checked instead')
   return new Elsewhere(
     `no credentials in ${shown(dirname(files.folder))}`,
-    isSessionOnly(hub)
-      ? `${plenum('status')} shows whether the hosts that have joined can log in`
-      : `verify this role on the machine where ${plenum('up')} wrote its credentials`,
+    'verify this role on a machine that has its credentials, or with the `operator` role',
   )
 }
 

@@ -66,7 +66,6 @@ import { onConfirmedPort } from './service/running.ts'
 import { servicePaths } from './service/store.ts'
 import { sessionTokens } from './session-tokens.ts'
 import { helperTokens, lastHelperResult } from './token-helper.ts'
-import { isSessionOnly } from './session-only.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** A command that can run unattended and has its own role. */
@@ -162,8 +161,9 @@ function vaultLoginTokens(env: ProcessEnvSource, endpoint: Endpoint, hub?: OpenH
   const why = problem === undefined ? '' : `: ${problem}`
   if (hub === undefined)
     throw new CommandError('token-missing', `no Vault token found${why}`, { hint: 'set VAULT_TOKEN' })
+  const hasAdministrators = hub.target.kind === 'remote' && hub.target.maintenance !== undefined
   throw new CommandError('token-missing', `not logged in to ${hub.environment}${why}`, {
-    hint: `run ${plenum('login', hub.environment)}${isSessionOnly(hub) ? ' (as an administrator, with --admin)' : ''}, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
+    hint: `run ${plenum('login', hub.environment)}${hasAdministrators ? ' (as an administrator, with --admin)' : ''}, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
   })
 }
 

@@ -22,6 +22,10 @@ export interface CredentialFiles {
   readonly mounted: string
   /** The Python files alone, for an Airflow that reads through the agent and must not get the role's login. */
   readonly python: string
+  /** The token that the agent requires of its clients. */
+  readonly agentToken: string
+  /** The clients' copy of that token. */
+  readonly clientToken: string
   /** The files of the role's Kubernetes Secret. Written by `plenum airflow config helm` or `patch`. */
   readonly pod: string
   /** The CA certificates for verifying Vault, combined into the single PEM file that Python needs. */
@@ -64,6 +68,8 @@ export function credentialFiles(folder: string): CredentialFiles {
     containerKwargs: join(folder, 'container_kwargs.json'),
     mounted: join(folder, 'container'),
     python: join(folder, 'python'),
+    agentToken: join(folder, 'agent_token'),
+    clientToken: join(folder, 'client_token'),
     pod: join(folder, 'pod'),
     caFile: join(folder, 'ca.pem'),
     certificate: join(folder, 'client.pem'),

@@ -28,8 +28,6 @@ export type OperationEvent =
   | { readonly kind: 'step-ended'; readonly step: string }
   /** The operation has opened this environment's Vault. Confirmations name both. */
   | { readonly kind: 'connected'; readonly environment: string; readonly address: string }
-  /** This machine has no secret ID for the environment, and needs none. */
-  | { readonly kind: 'session-only' }
   /** The plan is ready. Sent before the user is asked to confirm it. */
   | { readonly kind: 'planned'; readonly plan: Plan }
   | { readonly kind: 'applied'; readonly applied: ApplyResult }

@@ -9,6 +9,7 @@ import { type HubRole, serviceAccountsOf, shortRoleName } from '../../hub/index.
 import { type CredentialFiles, type Credentials, readCredentials } from './credential-files.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { issueCommand } from './stored-logins.ts'
 
 /**
  * Returns a role's credential files. Returns undefined for the `operator` role on an external Vault, because Plenum
@@ -36,7 +37,7 @@ export function requireCredentials(hub: OpenHub, role: HubRole, storeId: string 
       hint:
         hub.target.kind !== 'remote' && storeId === undefined
           ? 'VAULT_ADDR points to a Vault that does not belong to this environment: unset it, or declare that Vault as an environment'
-          : `run ${plenum('up')} to issue new credentials`,
+          : `run ${issueCommand(hub, role)} to issue new credentials`,
     },
   )
 }

@@ -10,7 +10,6 @@ import { hasWritten, noteWritten } from './written.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { checkEnvironment, type Connected, type Intent } from './check-environment.ts'
 import { refreshEnvFiles } from './refresh-env.ts'
-import { isSessionOnly } from './session-only.ts'
 import { inEnvironment } from '../../base/system/selection.ts'
 
 export interface VaultWork<T> extends HoldOptions {
@@ -87,7 +86,6 @@ async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoi
   const local = hub.target.kind === 'service' ? 'the OpenBao service' : 'the embedded store'
   const address = endpoint.kind === 'embedded' && endpoint.connection.local !== undefined ? local : endpoint.address
   observer.tell({ kind: 'connected', environment: hub.environment, address })
-  if (isSessionOnly(hub)) observer.tell({ kind: 'session-only' })
   try {
     return await work(endpoint, client)
   } finally {

@@ -19,8 +19,10 @@ import { agentLogin } from './model/login.ts'
 import { sinceBootMs as now, StoreFile } from './store-file.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { AGENT_FILE, type AgentFile, parseAgentFile } from '../../core/credentials/agent-file.ts'
+import { addTokenHint } from '../../core/credentials/agent-token.ts'
+import { currentToken } from './token.ts'
 import { ResponseCache, type ResponseCacheEvent } from './model/cache.ts'
-import { handleAgentRequest } from './model/requests.ts'
+import { type AgentContext, handleAgentRequest } from './model/requests.ts'
 import { openUpstream } from './model/upstream.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -73,6 +75,7 @@ export async function runAgent(choice: AgentStartOptions, run: AgentRun): Promis
   const { observer, signal } = run
   const { folder, file, port } = findAgent(choice)
   const { socket } = choice
+  let token = socket === undefined ? currentToken(folder, file) : undefined
   const env = processEnvOf(choice)
   // Other programs read the time of a rejected login, so the login needs the wall clock.
   const login = agentLogin(folder, file, env, Date.now)
@@ -90,17 +93,22 @@ export async function runAgent(choice: AgentStartOptions, run: AgentRun): Promis
       save: (kept) => store.save(kept),
       tell: (event) => report(event, run),
     })
-    server.on('request', listener({ ...file, keeper, isSocket: socket !== undefined }, observer))
-    if (socket === undefined)
+    server.on(
+      'request',
+      listener(() => ({ ...file, keeper, token, isSocket: socket !== undefined }), observer),
+    )
+    const isSidecar = choice.config !== undefined && file.platform !== undefined
+    if (socket === undefined && token === undefined && !isSidecar)
       warn(
         observer,
         `every user and program that can reach 127.0.0.1 on this machine can read the secrets of role ${file.role}`,
-        'do not share this machine or pod with other teams, or use --socket',
+        addTokenHint(),
         'agent-loopback',
       )
     await keeper.probe()
     run.onListening({ address, role: file.role })
     while (!signal.aborted) {
+      if (socket === undefined) token = currentToken(folder, file, token)
       await keeper.tick()
       await wait(TICK_MS)
     }
@@ -112,9 +120,9 @@ export async function runAgent(choice: AgentStartOptions, run: AgentRun): Promis
   }
 }
 
-function listener(serving: Parameters<typeof handleAgentRequest>[1], observer: Observer): RequestListener {
+function listener(serving: () => AgentContext, observer: Observer): RequestListener {
   return (request, response) => {
-    handleAgentRequest(request, serving).then(
+    handleAgentRequest(request, serving()).then(
       ({ status, text, ageSeconds }) =>
         response
           .writeHead(status, {

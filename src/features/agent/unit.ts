@@ -2,15 +2,21 @@
 import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { usageError } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
+import { addTokenHint } from '../../core/credentials/agent-token.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import type { ServiceJob } from '../../core/schedule/write.ts'
 import { type AgentStartOptions, findAgent } from './run.ts'
 import { keyFolder } from './store-file.ts'
+import { currentToken } from './token.ts'
 
 export function prepareAgentService(choice: AgentStartOptions): ServiceJob {
   const { folder, file, port } = findAgent(choice)
   const socket = choice.socket === undefined ? undefined : resolve(choice.socket)
+  if (socket === undefined && currentToken(folder, file) === undefined)
+    throw new CommandError('agent-loopback', `the service was not written, because ${folder} has no agent_token`, {
+      hint: addTokenHint(),
+    })
   const socketFolder = socket === undefined ? undefined : dirname(socket)
   const runtimeFolder = socketFolder === undefined ? undefined : runtimeFolderOf(socketFolder)
   const needed = socketFolder === undefined || runtimeFolder !== undefined ? [] : [socketFolder]

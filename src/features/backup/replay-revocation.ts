@@ -94,7 +94,7 @@ async function retirement(session: Session, role: string, accessor: string): Pro
       warn(
         session.observer,
         `role ${role.slice(namePrefix(hub).length)} cannot log in, because it has no secret ID left: the restore removed all secret IDs issued after the backup`,
-        `issue a new secret ID with ${plenum('up')} (${plenum('cluster harden')} on a cluster), copy it to the role's clients, and restart them. A host that had joined needs a new invitation instead`,
+        `issue a new secret ID with ${plenum('credentials renew ROLE')}, copy it to the role's clients, and restart them. A host that had joined needs a new invitation instead`,
         'credentials-ending',
       )
   }

@@ -1,7 +1,4 @@
-/**
- * Creates a role and credentials for unattended backups. Not needed after `plenum cluster harden`, which creates them
- * too.
- */
+/** Creates a role and credentials for unattended backups. */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type AccountOptions, setUpTimerAccount, setUpTimerLogin } from '../../core/credentials/timer-login.ts'

@@ -6,6 +6,8 @@ import { unlessDenied } from '../../core/apply/index.ts'
 import { accessOf, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
 import { warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
+import { servesPage } from '../../core/credentials/airflow-files.ts'
+import { withRecordedBackend } from '../../core/runtime/check-environment.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
 import { issueOne, canKeepSecretId, issuerId } from '../../core/credentials/credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -19,7 +21,7 @@ import { type EvidenceOptions, hasOtherReaders, type Retirement, retireOnEvidenc
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
 import { writeClientFiles } from '../../core/credentials/client-file.ts'
 import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
-import { clientFiles, isPluginRole, undeliveredFiles } from './undelivered.ts'
+import { isPluginRole, undeliveredFiles } from './undelivered.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
@@ -70,7 +72,12 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       const settled: Holding[] = []
       const justReplaced: Retirement['waiting'] = []
       const held = await readHoldings(hub, endpoint, client, options)
-      const holdings = selectHoldings([...held, ...newProjects(hub, held, roles)], roles)
+      const first = firstHoldings(hub, held, roles)
+      const holdings = selectHoldings(
+        [...held, ...first],
+        [...roles, ...first.map(({ credential }) => credential.role)],
+      )
+      const forFiles = first.length === 0 ? hub : await withRecordedBackend(hub, { client, signal })
       const clusterId = await issuerId(endpoint)
       const pending = await readPending({ hub: hub.hub, target: hub.target, client, signal })
       for (const holding of holdings) {
@@ -101,8 +108,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
             expiresAt: info.expiresAt,
             replaced: replaced.filter(({ expiresAt = Infinity }) => expiresAt > now),
           }))
-        const isFirst = !held.includes(holding) && declared !== undefined && preview === undefined
-        if (isFirst) prepareRunFolder(hub.run)
+        const isFirst = first.includes(holding)
+        if (isFirst && preview === undefined) prepareRunFolder(hub.run)
         const fresh =
           isDue(holding, options, now) &&
           (await unlessDenied(() =>
@@ -117,7 +124,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           deny(`cannot issue a new secret ID for role ${role} while the role is revoked`, 'lift the revocation first')
           continue
         }
-        const undelivered = isFirst ? clientFiles(hub, endpoint, declared) : undeliveredFiles(hub, endpoint, holding)
+        const undelivered =
+          isFirst && preview !== undefined ? [] : undeliveredFiles(forFiles, endpoint, holding, isFirst)
         const isPending = preview !== undefined && (fresh || undelivered.length > 0)
         if (preview === undefined) writeClientFiles(undelivered)
         else if (isPending && isPluginRole(declared))
@@ -138,19 +146,22 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
   })
 }
 
-/** A named project's role gets its first secret ID too, because `plenum up` would need every project's values. */
-function newProjects(
-  { hub, target, run, environment }: OpenHub,
-  held: readonly Holding[],
-  named: readonly string[],
-): Holding[] {
-  const roles = target.kind === 'remote' ? accessOf(hub, target).roles : []
-  return roles.flatMap((declared): Holding[] => {
-    const [{ name, purpose }, role] = [declared, shortRoleName(declared)]
-    if (purpose.kind !== 'project' || !named.includes(role) || held.some((one) => one.name === name)) return []
-    const files = run.credentials(environment, role)
+/** Naming a role asks for its first secret ID. The page comes first, because Airflow's files contain its login. */
+function firstHoldings(hub: OpenHub, held: readonly Holding[], named: readonly string[]): Holding[] {
+  const all = hub.target.kind === 'remote' ? accessOf(hub.hub, hub.target).roles : []
+  const lacking = all.filter(
+    ({ name, purpose, login }) =>
+      login === undefined && purpose.kind !== 'operator' && !held.some((one) => one.name === name),
+  )
+  const requested = lacking.filter((role) => named.includes(shortRoleName(role)))
+  const page = requested.some((role) => servesPage(hub, role))
+    ? lacking.filter(({ purpose }) => purpose.kind === 'page')
+    : []
+  return [...new Set([...page, ...requested])].map((declared) => {
+    const role = shortRoleName(declared)
+    const files = hub.run.credentials(hub.environment, role)
     const credential = { role, folder: files.folder, state: 'ended', expiresAt: undefined } as const
-    return [{ name, declared, files, info: undefined, credential }]
+    return { name: declared.name, declared, files, info: undefined, credential }
   })
 }
 

@@ -15,12 +15,17 @@ export function isPluginRole(role: HubRole | undefined): boolean {
   return role?.purpose.kind === 'page' || role?.purpose.kind === 'writer'
 }
 
-export function clientFiles(hub: OpenHub, endpoint: Endpoint, role: HubRole): ClientFile[] {
+function clientFiles(hub: OpenHub, endpoint: Endpoint, role: HubRole): ClientFile[] {
   return filesOfRole(readRoleFolder(hub, role, endpointForClients(hub, endpoint)))
 }
 
-/** Returns the files to write so that Airflow gets the secret ID. Empty if every file has it. */
-export function undeliveredFiles(hub: OpenHub, endpoint: Endpoint, { name, declared }: Holding): ClientFile[] {
+/** Returns the files to write so that the clients get the secret ID: the whole folder for a first one. */
+export function undeliveredFiles(
+  hub: OpenHub,
+  endpoint: Endpoint,
+  { name, declared }: Holding,
+  isFirst = false,
+): ClientFile[] {
   const filesOf = (role: HubRole) => clientFiles(hub, endpoint, role)
   const stale = (files: readonly ClientFile[]) =>
     compareFiles(files.filter(({ login }) => login?.role === name)).filter(lacksSecretId)
@@ -30,6 +35,7 @@ export function undeliveredFiles(hub: OpenHub, endpoint: Endpoint, { name, decla
     )
     return stale(servers.flatMap(filesOf)).map(({ file }) => file)
   }
+  if (isFirst && declared !== undefined) return filesOf(declared)
   const files = declared !== undefined && isReader(declared.purpose) ? filesOf(declared) : []
   return stale(files).length === 0 ? [] : files
 }

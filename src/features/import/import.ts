@@ -25,7 +25,6 @@ import { type ChangedFile, type Declared, requireImported } from './import-hub.t
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
 import type { OpenedImport } from './opened-import.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
-import { isSessionOnly } from '../../core/runtime/session-only.ts'
 
 export interface ImportRunOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
@@ -102,8 +101,9 @@ export async function importEntries(
       requireRoles(hub, plan)
       keepOnDemand(hub)
       // Issue any missing credentials first. Verification logs in as each client, and a new hub has no client
-      // credentials yet.
-      if (!isSessionOnly(hub)) await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
+      // credentials yet. If VAULT_ADDR replaces a local Vault, no client on this machine uses that server.
+      if (endpoint.kind === hub.target.kind)
+        await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
       const proof = await verifyImport(hub, arrived, { endpoint, kubectl: options.kubectl, observer, signal })
       return { applied, leftAlone, proof }
     },

@@ -39,8 +39,8 @@ import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
 import { begunHistory, type HistoryOptions, olderVersions } from './history.ts'
 import { type OperationOptions, withStep } from '../../core/runtime/observer.ts'
 import { connect } from '../../core/runtime/connect.ts'
-import { borrowEach } from '../../core/credentials/borrowed-credentials.ts'
-import { isSessionOnly } from '../../core/runtime/session-only.ts'
+import { borrowCredentials } from '../../core/credentials/borrowed-credentials.ts'
+import { storesLogin } from '../../core/runtime/stored-logins.ts'
 import { withClient } from '../../vault/with-client.ts'
 
 export interface ImportPlan {
@@ -213,15 +213,14 @@ export async function verifyImport(
   })
   const tokens = await requestRoleTokens(hub, kubectl)
   const used = access.roles.filter((role) => isReader(role.purpose) || isRoleInUse(hub.hub, role))
-  const borrowed = isSessionOnly(hub)
-    ? await withClient(connect(hub, { as: 'operator', endpoint }), (user) =>
-        borrowEach(used, { access, operator: () => user, signal }),
-      )
-    : undefined
+  const lacking = used.filter((role) => endpoint.kind !== hub.target.kind || !storesLogin(hub, role))
+  const borrowed = await withClient(connect(hub, { as: 'operator', endpoint }), (user) =>
+    borrowCredentials(lacking, { access, operator: () => user, signal }),
+  )
   const clientFor = (role: HubRole): VaultClient => {
     const missing = missingToken(hub, role, tokens)
     if (missing === undefined)
-      return connect(hub, { as: role, endpoint, issued: borrowed?.get(role), jwt: tokens.get(role.name)?.jwt })
+      return connect(hub, { as: role, endpoint, issued: borrowed.get(role), jwt: tokens.get(role.name)?.jwt })
     if (!requiresReaders) return connect(hub, { as: 'operator', endpoint })
     throw new CommandError('platform-token-missing', `cannot log in as role ${role.name}: ${missing.text}`, {
       hint:

@@ -39,6 +39,7 @@ import { usageError, CommandError } from '../../base/findings/failure.ts'
 import { requireNoCopiedBackend, USE_WHEEL } from '../../core/runtime/backend-choice.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
+import { issueCommand } from '../../core/runtime/stored-logins.ts'
 import { addressAt, portFor } from '../../core/runtime/embedded/ports.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
 import { readServerFile } from '../../core/runtime/embedded/server-file.ts'
@@ -132,7 +133,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   }
   if (format !== 'pod' && lacksAudience(role.login)) warn(observer, DEFAULT_TOKEN_WARNING, projectedTokenHint())
   const pod = format === 'pod' ? podTemplate(hub, role, endpoint) : undefined
-  const { folder, kwargs, caFile } = airflowCredentialFiles(hub, role)
+  const { folder, kwargs, caFile, clientToken } = airflowCredentialFiles(hub, role)
   const there = filesOnAirflow(hub, role)
   const namesCopy = !hasAgent && caPathOnAirflow(hub, role, endpoint) === there.caFile
   if (role.login !== undefined && namesCopy && !existsSync(caFile))
@@ -145,7 +146,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
     warn(
       observer,
       `${shown(kwargs)} does not exist yet`,
-      `run ${plenum('up')} to issue Airflow's credentials and write the file`,
+      `run ${issueCommand(hub, role)} to issue Airflow's credentials and write the file`,
     )
 
   const chosen = service?.settings ?? pod?.settings ?? common
@@ -164,7 +165,8 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
       : isPodOfTask
         ? "in the executor_config of the team's tasks, set pod_template_file to this file"
         : startNote(start)
-  const isCopied = there.folder !== folder && format !== 'pod' && !hasAgent
+  const isCopied = there.folder !== folder && format !== 'pod'
+  const [from, to] = hasAgent ? [clientToken, there.clientToken] : [folder, there.folder]
   const notes = [
     ...(title === undefined ? [] : [`for ${title}: ${how}`]),
     ...(service?.vault === undefined ? [] : [vaultServiceNote(hub, role)]),
@@ -172,7 +174,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
       ? [`for the variables under env_vars, add ${there.folder} to Airflow's PYTHONPATH`]
       : []),
     ...wheelNotes(hub.hub),
-    ...(isCopied ? [`copy ${shown(folder)} to ${there.folder} on Airflow's machines`] : []),
+    ...(isCopied ? [`copy ${shown(from)} to ${to} on Airflow's machines`] : []),
   ]
   return { text, settings: settings.settings, note: notes.length === 0 ? undefined : notes.join('\n') }
 }

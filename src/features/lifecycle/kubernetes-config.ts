@@ -77,7 +77,7 @@ export function configureForKubernetes(
     warn(
       observer,
       `this machine has no credentials for these roles: ${lacking.join(', ')}`,
-      `run ${plenum('up', hub.environment)}, then run this command again`,
+      `run ${plenum(`credentials renew ${lacking.join(' ')}`, hub.environment)}, then run this command again`,
     )
   const commands = secretCommands(hub, pods, namespace)
   const notes =

@@ -15,10 +15,15 @@ import {
 } from '../../airflow/index.ts'
 import { transportWarnings } from '../../airflow/settings.ts'
 import { usageError } from '../../base/findings/failure.ts'
+import { airflowCredentialFiles } from '../../core/credentials/airflow-files.ts'
+import { issueChange } from '../../core/credentials/credentials.ts'
+import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
+import { readCredentials } from '../../core/runtime/credential-files.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
 import { type ManagedFiles, managedFiles } from '../../core/credentials/managed-files.ts'
 import { requireNoCopiedBackend } from '../../core/runtime/backend-choice.ts'
 import { type Endpoint, isDeclared, isLoopback, locateVault } from '../../core/runtime/endpoint.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { keepOutOfImages, prepareRunFolder } from '../../core/runtime/run-folder.ts'
 import { accessOf, type HubRole, roleOf, shortRoleName } from '../../hub/index.ts'
@@ -31,12 +36,11 @@ import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
-export interface ManagedConfigOptions {
+export interface ManagedConfigOptions extends OperationOptions {
   readonly project?: string | undefined
   readonly process?: string | undefined
   /** Returns `changes` instead of writing the files. Default: false. */
   readonly dryRun?: boolean | undefined
-  readonly observer: Observer
 }
 
 export interface LoadStep {
@@ -67,15 +71,26 @@ export async function configureManagedService(
   const endpoint = await locateVault(hub)
   requireReachable(hub, title, endpoint)
   requireNoCopiedBackend(hub, title)
+  const { dryRun = false } = options
+  const stored = airflowCredentialFiles(hub, role)
+  const own = managedFiles(stored, service)
+  if (readCredentials(stored) === undefined) {
+    if (dryRun)
+      return {
+        service,
+        file: own.settings,
+        steps: [],
+        changes: [issueChange(role, stored), `write ${shown(own.settings)}`],
+      }
+    await issueLogin(hub, role, options)
+  }
   const folder = readRoleFolder(hub, role, endpoint)
-  const own = managedFiles(folder.files, service)
   // The user is about to load these files, so the marker of changed settings is removed.
   const files = [
     ...filesOfRole({ ...folder, services: [service] }).flatMap(({ mark, ...file }) => (mark === own.mark ? file : [])),
     { path: own.mark, text: undefined },
   ]
   const caCert = endpoint.connection.caCert
-  const { dryRun = false } = options
   if (!dryRun) prepareRunFolder(hub.run)
   // `astro deploy` copies the project's folder into the image.
   const ignoreFiles = service === 'astro' ? keepOutOfImages(join(hub.run.path, '..'), false, dryRun) : []
@@ -96,6 +111,17 @@ export async function configureManagedService(
     ...compareFiles(files).map(({ kind, file }) => `${kind === 'surplus' ? 'remove' : 'write'} ${shown(file.path)}`),
   ]
   return { ...config, changes }
+}
+
+/** Asking for a service's settings is asking to hand Airflow's login over to it. */
+async function issueLogin(hub: OpenHub, role: HubRole, { observer, signal }: OperationOptions): Promise<void> {
+  const access = accessOf(hub.hub, hub.target)
+  await withVault({
+    hub,
+    observer,
+    signal,
+    work: (endpoint, client) => writeReaderCredentials(hub, access, { endpoint, client, signal, requested: [role] }),
+  })
 }
 
 function readerFor({ hub, target }: OpenHub, title: string, { project, process }: ManagedConfigOptions): HubRole {

@@ -28,6 +28,7 @@ import { withValuesAsWarnings } from '../../core/verify/index.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { type OperationOptions, silent, warn } from '../../core/runtime/observer.ts'
 import { type Approve, wantedOf } from '../../core/reconcile/plan-and-apply.ts'
+import { storesLogin } from '../../core/runtime/stored-logins.ts'
 import { noteWritten } from '../../core/runtime/written.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 import { isMember } from './up-member.ts'
@@ -151,6 +152,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
     endpoint.kind === 'remote' ? undefined : endpoint.kind === 'embedded' ? hub.run.home : findServiceStore(hub)?.data
   const to = airflowCredentialsDir(hub)
   const from = shown(dirname(hub.run.credentials(hub.environment, 'airflow').folder))
+  const elsewhere = readersOf(access).filter((role) => role.login === undefined && !storesLogin(hub, role))
 
   return {
     hub: hub.hub.name,
@@ -180,10 +182,13 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
       example: verify.lookups.find(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')?.id,
       copy: to === undefined ? undefined : { from, to },
       policy: access.roles.find(hasExternalLogin)?.name,
+      ...(elsewhere.length > 0 && { elsewhere: elsewhere.map(shortRoleName) }),
     },
     teams: hub.hub.teams && {
       state: hub.hub.teams,
-      settings: readersOf(access).map((role) => ({ role: shortRoleName(role), file: shown(settingsFile(hub, role)) })),
+      settings: readersOf(access)
+        .filter((role) => !elsewhere.includes(role))
+        .map((role) => ({ role: shortRoleName(role), file: shown(settingsFile(hub, role)) })),
     },
   }
 }

@@ -57,7 +57,7 @@ import { applyPlan } from '../../core/apply/index.ts'
 import { planSettings } from '../../core/health/drift.ts'
 import type { LookupFinding } from '../../core/verify/findings.ts'
 import { shellQuote } from '../../airflow/index.ts'
-import { isSessionOnly } from '../../core/runtime/session-only.ts'
+import { storesLogin } from '../../core/runtime/stored-logins.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 /** With `kubectl`, roles log in with tokens from the cluster, and the release's workloads are checked and asked. */
@@ -229,8 +229,9 @@ function requireSomeLogin(session: Session, user: UserLogin, readers: readonly H
         hint: `the token may have expired: run ${plenum('whoami')} to check it, and use one with the \`ci\` or \`operator\` role`,
       },
     )
-  // A joined host and a session-only machine never have the roles' folders, so the remedy there is a login.
-  if (user.code !== 'token-missing' || session.served?.host !== undefined || isSessionOnly(session)) throw user
+  // On a machine that does not keep Airflow's login, the remedy is the user's own.
+  const isElsewhere = (role: HubRole) => hasExternalLogin(role) || (!role.login && !storesLogin(session, role))
+  if (user.code !== 'token-missing' || readers.some(isElsewhere)) throw user
   for (const role of readers) if (role.login === undefined) requireCredentials(session, role, session.endpoint.storeId)
 }
 

@@ -5,7 +5,8 @@
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { setHint } from '../../hub/external.ts'
-import { isConfined, withoutDenials } from '../../hub/index.ts'
+import { accessOf, isConfined, isReader, shortRoleName, withoutDenials } from '../../hub/index.ts'
+import { storesLogin } from '../../core/runtime/stored-logins.ts'
 import { readUserPolicies, serverTime } from '../../vault/index.ts'
 import { type EntryOptions, inChangeSession, inSession, type Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -266,6 +267,16 @@ async function issuerOf(hub: Session, login: Login): Promise<string[]> {
       : [commandLine(`people link ${name}`)]
   if (name === monitorRole(hub).name) return [commandLine('monitor setup')]
   if (name === rotateRole(hub.hub).name) return [commandLine('rotate --due --schedule systemd')]
-  if (!timerRoles(hub).some((timer) => timer.name === name)) return [commandLine('up')]
+  if (!timerRoles(hub).some((timer) => timer.name === name)) return [issuerOfRole(hub, name)]
   return isConfined(hub.target) ? [] : [commandLine('cluster harden')]
+}
+
+/** A host that can join gets Airflow's login by itself, so that it need not pass through this machine. */
+function issuerOfRole(hub: Session, name: string): string {
+  const role = accessOf(hub.hub, hub.target).roles.find((one) => one.name === name)
+  if (role === undefined || storesLogin(hub, role)) return commandLine('up')
+  const short = shortRoleName(role)
+  return isReader(role.purpose) && !isConfined(hub.target)
+    ? commandLine(`credentials invite ${short} --host NAME`)
+    : commandLine(`credentials renew ${short}`)
 }

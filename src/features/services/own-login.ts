@@ -25,7 +25,7 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
   const missing = `project ${project} has no credentials on this machine`
   if (usesAppRole(hub, endpoint))
     throw new CommandError('credentials-missing', missing, {
-      hint: `run ${plenum('login')} to read the secrets as yourself, or ask the hub's operator to issue project credentials with ${plenum('up')}`,
+      hint: `run ${plenum('login')} to read the secrets as yourself, or ask the hub's operator to issue project credentials with ${plenum(`credentials renew project-${project}`)}`,
     })
   // Refuses another environment's Vault. `followSecrets` needs a client that it can close.
   await withVault({ hub, endpoint, observer, readOnly: true, work: async () => undefined })

@@ -37,7 +37,7 @@ export async function describeSyncService(options: SyncOptions, argv: readonly s
   return {
     name: 'sync',
     summary: "Keep Vault in sync with Airflow's database",
-    login: { role: 'sync', fix: `run ${plenum('up')}` },
+    login: { role: 'sync', fix: `run ${plenum('credentials renew sync')}` },
     // The whole folder must be writable because SQLite creates its journal next to the database file.
     writable: options.bothWays === true && write.kind === 'sqlite' ? [dirname(resolve(write.path))] : [],
     reads: sockets,

@@ -1,7 +1,7 @@
 /** Determines which of a hub's entries Airflow's VaultBackend can find with a given set of keyword arguments. Pure. */
 import { backendFolders } from '../../airflow/backend-folders.ts'
 import { jsonObjectOf } from '../../airflow/index.ts'
-import { AGENT_TOKEN } from '../../airflow/settings.ts'
+import { isForAgent } from '../../airflow/settings.ts'
 import type { Hub } from '../../hub/index.ts'
 import { objectFolder, type ObjectKind } from '../../hub/layout.ts'
 import type { BackendArguments } from '../read/found.ts'
@@ -42,7 +42,7 @@ export function connectsToServer(
 ): boolean {
   if (typeof reach === 'string') return reach === 'own'
   const bare = (address: unknown): string => String(address).replace(/\/+$/, '')
-  return reach['token'] === AGENT_TOKEN || addresses.map(bare).includes(bare(reach['url'] ?? defaultAddress))
+  return isForAgent(reach) || addresses.map(bare).includes(bare(reach['url'] ?? defaultAddress))
 }
 
 /** Checks whether the backend reads entries of this kind from the hub's paths in Vault and from nowhere else. */

@@ -6,10 +6,12 @@ import { once } from 'node:events'
 import {
   appendFileSync,
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
@@ -18,6 +20,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { beforeAll, expect, it, type TestContext, vi } from 'vitest'
 import { parse, stringify } from 'yaml'
+import { isForAgent } from '../../../src/airflow/settings.ts'
 import { configureAirflow, liftRevocation, revoke, silent } from '../../../src/api/index.ts'
 import { generateSecretId } from '../../../src/vault/index.ts'
 import { startChild } from '../../airflow/child.helper.ts'
@@ -25,7 +28,7 @@ import { freePort } from '../../ports.helper.ts'
 import { startBetween } from '../../support/between.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
-import { PLENUM_MAIN } from '../../support/plenum.helper.ts'
+import { PLENUM_MAIN, runPlenum } from '../../support/plenum.helper.ts'
 import { embeddedOnly } from '../../support/target.helper.ts'
 
 useTeamsTarget()
@@ -60,6 +63,7 @@ async function newWorker({ onTestFinished }: TestContext) {
   const file = join(worker, 'agent.json')
   writeFileSync(file, readFileSync(file, 'utf8').replace(hub.target.address, between.address))
   onTestFinished(() => between.close())
+  const token = readFileSync(join(worker, 'client_token'), 'utf8')
 
   const stores = () => readdirSync(worker).filter((name) => name.endsWith('.store'))
   const logins = () => link.seen.filter((url) => url.endsWith('/login')).length
@@ -73,10 +77,10 @@ async function newWorker({ onTestFinished }: TestContext) {
     const child = startChild('sh', ['-c', `${shell} exec "$@"`, 'sh', ...command], { cwd: '/', env })
     onTestFinished(async () => {
       await child.stop()
-      expect(child.said()).not.toContain(CANARY)
+      for (const secret of [CANARY, token]) expect(child.said()).not.toContain(secret)
     })
     const says = (part: string | RegExp) => soon(() => expect(child.said()).toMatch(part))
-    await says(/serving plenum-|cannot listen/)
+    await says(/serving plenum-|cannot listen|agent-folder/)
     const kill = async () => {
       child.process.kill('SIGKILL')
       await once(child.process, 'close')
@@ -92,7 +96,7 @@ async function newWorker({ onTestFinished }: TestContext) {
       port,
       path: whole,
       agent: false,
-      headers: { 'x-vault-token': 'any' },
+      headers: { 'x-vault-token': token },
       ...options,
     })
     const [response] = (await once(sent.end(), 'response')) as [IncomingMessage]
@@ -100,7 +104,7 @@ async function newWorker({ onTestFinished }: TestContext) {
   }
 
   const statuses = (...paths: string[]) => Promise.all(paths.map(async (path) => (await ask(path)).status))
-  return { hub, worker, port, link, stores, logins, start, ask, statuses }
+  return { hub, worker, port, link, stores, logins, start, ask, statuses, token }
 }
 
 // Apply one hub first, which enables AppRole for all the concurrent tests.
@@ -170,12 +174,12 @@ it.concurrent('picks up a renewed secret ID, clears the cache of a revoked role,
 })
 
 it.concurrent('forwards only reads, rejects browser requests, and does not start twice', async (context) => {
-  const { hub, port, link, start, ask } = await newWorker(context)
-  await (await start()).says('every user')
+  const { hub, port, link, start, ask, token } = await newWorker(context)
+  expect((await start()).said()).not.toContain('agent-loopback')
   await (await start()).says('already in use, possibly by another agent')
   link.seen = []
   const withHeader = (name: string, value: string) => ({
-    headers: { 'x-vault-token': hub.target.token, [name]: value },
+    headers: { 'x-vault-token': token, [name]: value },
   })
   for (const [status, path, options] of [
     [405, KEY, { method: 'DELETE' }],
@@ -184,7 +188,7 @@ it.concurrent('forwards only reads, rejects browser requests, and does not start
     [400, '%2e%2e/..%2f../auth/token/lookup-self', {}],
     [400, '%zz', {}],
     [400, `${KEY}?list=true`, {}],
-    [412, KEY, { headers: {} }],
+    [403, KEY, { headers: {} }],
     [403, KEY, withHeader('host', `localhost.example.com:${port}`)],
     [403, KEY, withHeader('origin', 'null')],
     [403, KEY, withHeader('sec-fetch-site', 'cross-site')],
@@ -199,8 +203,66 @@ it.concurrent('forwards only reads, rejects browser requests, and does not start
   for (const format of ['env', 'compose', 'pod'] as const) {
     const config = await configureAirflow(hub.open(), { format, project: 'trading', observer: silent })
     expect(config.text).toContain(`127.0.0.1:${port}`)
-    expect(config.text).not.toMatch(/credentials\/|volumes:/)
+    expect(new Set(config.text.match(/credentials\/[\w/.-]+/g))).toEqual(
+      new Set([`credentials/dev/${ROLE}/client_token`]),
+    )
+    expect(config.text).not.toContain(token)
+    const kwargs = config.settings.find(({ key }) => key === 'backend_kwargs')?.value
+    expect(isForAgent(JSON.parse(String(kwargs)))).toBe(true)
   }
+})
+
+const sending = (token: string) => ({ headers: { 'x-vault-token': token } })
+
+it.concurrent('answers only clients with its token, also from the cache, and does not start without one', async (context) => {
+  const { hub, worker, link, start, ask, statuses, token } = await newWorker(context)
+  for (const name of ['agent_token', 'client_token']) expect(statSync(hub.file(ROLE, name)).mode & 0o777).toBe(0o600)
+  const agent = await start()
+  const expectRefusals = async () => {
+    const wrong = ['ignored-by-plenum-agent', token.slice(0, -1), `${token}0`, hub.target.token].map(sending)
+    for (const options of [...wrong, { headers: { 'x-vault-request': 'true' } }])
+      for (const path of [KEY, '/v1/auth/token/lookup-self'])
+        expect(await ask(path, options)).toMatchObject({ status: 403, text: expect.not.stringContaining(CANARY) })
+    expect(await statuses(KEY)).toEqual([200])
+  }
+  expect(await statuses(KEY)).toEqual([200])
+  await expectRefusals()
+  rmSync(join(worker, 'agent_token'))
+  link.isAway = true
+  await agent.says('Vault is unavailable')
+  await expectRefusals()
+  await agent.stop()
+  await (await start()).says('[agent-folder]')
+})
+
+it.concurrent('keeps serving the clients of an installed agent until its folder is given the token', async (context) => {
+  const { hub, worker, start, ask } = await newWorker(context)
+  // The folder of an agent that was set up without a token.
+  for (const folder of [worker, hub.file(ROLE, '')]) {
+    for (const name of ['agent_token', 'client_token']) rmSync(join(folder, name))
+    const { requiresToken: _, ...rest } = JSON.parse(readFileSync(join(folder, 'agent.json'), 'utf8'))
+    writeFileSync(join(folder, 'agent.json'), JSON.stringify(rest))
+  }
+  const plenum = (line: string) =>
+    runPlenum(line.split(' '), { cwd: hub.folder, env: { HOME: hub.folder, VAULT_TOKEN: hub.target.token } })
+  await (await start()).says('[agent-loopback]')
+  expect(await plenum(`agent --role ${ROLE} --schedule systemd`)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('[agent-loopback]'),
+  })
+
+  await hub.up()
+  expect(existsSync(hub.file(ROLE, 'agent_token'))).toBe(false)
+  expect(await plenum('status')).toMatchObject({ status: 1, stdout: expect.stringContaining('agent_token') })
+  const clients = ['ignored-by-plenum-agent', readFileSync(hub.file(ROLE, 'client_token'), 'utf8')]
+  const statuses = () => Promise.all(clients.map(async (one) => (await ask(KEY, sending(one))).status))
+  expect(await statuses()).toEqual([200, 200])
+
+  for (const folder of [worker, hub.file(ROLE, '')]) cpSync(hub.file(ROLE, 'client_token'), join(folder, 'agent_token'))
+  await soon(async () => expect(await statuses()).toEqual([403, 200]))
+  await hub.up()
+  expect(readFileSync(hub.file(ROLE, 'client_token'), 'utf8')).toBe(clients[1])
+  expect((await plenum('status')).stdout).not.toContain('agent_token')
 })
 
 embeddedOnly(() => {
@@ -212,7 +274,8 @@ embeddedOnly(() => {
     const first = await start({ args })
     expect(statSync(socketPath).mode & 0o777).toBe(0o600)
     await (await start({ args })).says('already in use, possibly by another agent')
-    expect((await ask(KEY, { socketPath })).text).toContain(CANARY)
+    expect((await ask(KEY, { socketPath, headers: {} })).status).toBe(412)
+    expect((await ask(KEY, { socketPath, ...sending('any') })).text).toContain(CANARY)
     await soon(() => expect(stores()).toHaveLength(1))
     await first.kill()
 

@@ -7,6 +7,7 @@ import { expect, onTestFinished } from 'vitest'
 import { startBetween } from '../../support/between.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { openTarget } from '../../support/target.helper.ts'
+import { withEveryLogin } from '../../support/every-login.helper.ts'
 
 /** Every apply tries these, to publish the web UI's status. */
 const OPTIONAL_READ = /GET .*(?:list=true|\/backup)$/
@@ -48,7 +49,10 @@ export async function pipelineHub(first: object, settings: object = {}) {
       'git init -qb main; git add plenum.yaml; git -c user.name=a -c user.email=a@example.com commit -qm next; rm -rf ../job; git clone -q . ../job'
     execFileSync('sh', ['-ec', script], { cwd: join(work, 'laptop'), stdio: 'pipe' })
   }
-  const operator = (line: string) => run('laptop', `${line} -e prod`, { VAULT_TOKEN: target.token })
+  const operator = (line: string) => {
+    const command = () => run('laptop', `${line} -e prod`, { VAULT_TOKEN: target.token })
+    return line.startsWith('up ') ? withEveryLogin(join(work, 'laptop'), 'prod', command) : command()
+  }
   const folderOf = (role: string, place = 'laptop') => join(work, place, '.plenum/credentials/prod', role)
   const held = (role = 'ci') => ({
     PLENUM_ROLE_ID: readFileSync(join(folderOf(role), 'role_id'), 'utf8'),

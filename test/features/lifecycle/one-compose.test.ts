@@ -83,10 +83,12 @@ it("only --switch points a developer's containers at production, and switching b
   expect(await run(PROD)).toContain('containers read dev; to make them read prod, pass --switch')
   await run('set shop/api KEY -e prod --yes', 0, 'made-up-live')
   expect([served(), read(TILL)]).toEqual(['dev', own])
-  expect(await run('verify -e prod')).toContain('containers read dev, not prod')
+  expect(existsSync(at('.plenum/credentials/prod'))).toBe(false)
+  expect(await run('verify -e prod', 1)).toContain('containers read dev, not prod')
 
   await run(`${PROD} --switch`)
   expect([served(), read(TILL)]).toEqual(['prod', 'KEY="made-up-live"\n'])
+  expect(readdirSync(at('.plenum/credentials/prod')).sort()).toEqual(['airflow', 'project-bank', 'project-shop'])
   await run('set shop/api KEY --yes', 0, 'made-up-own')
   expect(read(TILL)).toContain('live')
   const live = realpathSync(at(TILL))

@@ -44,7 +44,8 @@ projects:
   )
   env = { PATH: process.env['PATH'] ?? '', HOME: home, VAULT_TOKEN: server.rootToken.reveal() }
   tables = await sqliteTables(airflow)
-  expect(await runPlenum(['up', '--yes'], { cwd: hub, env })).toMatchObject({ status: 0 })
+  for (const line of ['up --yes', 'credentials renew sync'])
+    expect(await runPlenum(line.split(' '), { cwd: hub, env })).toMatchObject({ status: 0 })
 })
 afterAll(async () => {
   endWriters()
@@ -104,8 +105,8 @@ function start({ skip }: TestContext, unit: string, variables: Record<string, st
   return child
 }
 
-const get = (url: string): Promise<string> =>
-  fetch(url, { headers: { 'X-Vault-Request': 'true' } }).then((response) => response.text(), String)
+const get = (url: string, token: string): Promise<string> =>
+  fetch(url, { headers: { 'X-Vault-Token': token } }).then((response) => response.text(), String)
 
 it('writes no unit for a monitor that could not log in, or that runs once', async () => {
   const run = (...args: string[]) => runPlenum(['monitor', '--schedule', ...args], { cwd: hub, env })
@@ -163,9 +164,12 @@ it('runs every check of the monitor on a read-only file system', async (context)
 it('lets the agent serve requests and write its store', async (context) => {
   const folder = join(work, 'role 50%')
   cpSync(join(hub, '.plenum/credentials/dev/airflow'), folder, { recursive: true })
-  const agent = start(context, await writeUnit(['agent', '--credentials', folder]))
+  const token = readFileSync(join(folder, 'client_token'), 'utf8')
+  const unit = await writeUnit(['agent', '--credentials', folder])
+  expect(unit).not.toContain(token)
+  const agent = start(context, unit)
   await expect
-    .poll(() => get(`http://127.0.0.1:${port}/v1/secret/data/airflow/variables/cranes_shift`), PATIENT)
+    .poll(() => get(`http://127.0.0.1:${port}/v1/secret/data/airflow/variables/cranes_shift`, token), PATIENT)
     .toContain('night')
   await expect.poll(() => readdirSync(folder).join(), PATIENT).toMatch(/agent-\w+\.store/)
   expect(agent.said()).not.toContain('agent-store')

@@ -40,7 +40,7 @@ beforeAll(async () => {
   await once(proxy.listen(0, '127.0.0.1'), 'listening')
   const address = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`
   hub = new TeamsHub().declare({ projects: 'trading: { variables: { symbols: AAPL } }', vault: { address } })
-  expect(await plenum('up --yes')).toMatchObject({ status: 0 })
+  for (const line of ['up --yes', 'credentials renew ci sync']) expect(await plenum(line)).toMatchObject({ status: 0 })
 })
 afterAll(() => proxy.close().closeAllConnections())
 

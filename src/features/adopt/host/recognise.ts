@@ -72,11 +72,11 @@ export async function hostToAdopt(
   if (other !== undefined || deployment.kind === 'helm') return undefined
   const project = new Project(folder, deployment, options)
   if (findInPlace(project, options) !== undefined) return undefined
-  const hasLogins = (name: string): boolean => existsSync(dirname(run.credentials(name, 'airflow').folder))
+  const isUsed = (name: string): boolean => existsSync(dirname(run.credentials(name, 'airflow').folder))
   const names = [...hub.environments.keys()]
   if (!project.hasContainers) {
-    // The folder in which a project was adopted, or has been used, has logins.
-    if (names.some(hasLogins) || (hub.entries.length === 0 && (await systemdAirflow()).length === 0)) return undefined
+    // The folder in which a project was adopted, or has been used, has a folder for logins.
+    if (names.some(isUsed) || (hub.entries.length === 0 && (await systemdAirflow()).length === 0)) return undefined
     const hasJoined = existsSync(`/etc/${hostUnitName('airflow', hub.name, environment)}`)
     return hasJoined ? { project, isConnected: true } : { project, stack: undefined }
   }
@@ -84,6 +84,6 @@ export async function hostToAdopt(
   if (served?.environment !== environment) return unconnectedCompose(folder, served !== undefined, options)
   // Developers use the hub's local Vault, and a host never has.
   const local = names.filter((name) => hub.environments.get(name)?.kind !== 'remote')
-  const isHost = served.host !== undefined || (local.length > 0 && !local.some(hasLogins))
+  const isHost = served.host !== undefined || (local.length > 0 && !local.some(isUsed))
   return isHost && deployment.kind === 'compose' ? { project, isConnected: true } : undefined
 }

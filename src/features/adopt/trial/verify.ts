@@ -12,6 +12,7 @@ import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { writePrivateFile } from '../../../base/system/private-files.ts'
 import { untriedRoles, withoutUntried, withValuesAsWarnings } from '../../../core/verify/index.ts'
 import { missingToken, verifyWithCredentials } from '../../../core/reconcile/verify-roles.ts'
+import { storesLogin } from '../../../core/runtime/stored-logins.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { loadDags, type LoadedDags } from './load-dags.ts'
 import { type Planned, type PlanOptions, withDelivered } from '../plan/plan.ts'
@@ -128,9 +129,10 @@ async function load(
 ): Promise<LoadedDags | undefined> {
   if (python === undefined) return undefined
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
-  // Skip loading the DAGs if this machine has no token for Airflow's role, because the secrets backend could not log
+  // Skip loading the DAGs if this machine has no login for Airflow's role, because the secrets backend could not log
   // in. The user's token is no substitute: DAG code must never receive it.
-  if (endpoint !== undefined && missingToken(hub, role) !== undefined) return undefined
+  const hasLogin = role.login === undefined ? storesLogin(hub, role) : missingToken(hub, role) === undefined
+  if (endpoint !== undefined && !hasLogin) return undefined
   const kwargs = endpoint && { ...kwargsOnThisMachine(hub, role).reveal(), url: endpoint.address }
   const isMarked = (entry: Named): boolean => processes.every((one) => one.caseInsensitive?.has(caselessKey(entry)))
   const caseInsensitive = caseInsensitiveEntries(hub.hub).filter(isMarked)

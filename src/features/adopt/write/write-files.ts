@@ -7,10 +7,11 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { makePrivateFolder } from '../../../base/system/private-files.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
-import { accessOf, keepsOwnLogin } from '../../../hub/index.ts'
+import { accessOf, keepsOwnLogin, readersOf } from '../../../hub/index.ts'
 import { type FileEdit, newUndoId, recordEdits } from '../../../sources/clean-up/index.ts'
 import { portsOf, removeRecord } from '../../import/index.ts'
 import { saveKeys } from '../clone/dotenv-keys.ts'
@@ -109,8 +110,14 @@ async function saveUndoRecords(
       if (hub.target.kind === 'service') await saveKeys({ hub: hub.hub, client, observer, signal }, project)
       const isWired = connection !== undefined && project.hasContainers && hub.hub.airflow.compose === true
       const open = isWired && hub.served?.host === undefined ? serving(hub) : hub
-      if (!keepsOwnLogin(hub.target))
-        await writeReaderCredentials(open, accessOf(hub.hub, hub.target), { endpoint, client, signal })
+      const access = accessOf(hub.hub, hub.target)
+      // The Airflow that this run connects gets its login from here, unless a joined host's timer provides it.
+      const requested = connection !== undefined && hub.served?.host === undefined ? readersOf(access) : []
+      if (!keepsOwnLogin(hub.target)) {
+        await writeReaderCredentials(open, access, { endpoint, client, signal, requested })
+        // A later run must not take this folder for a host's clone, even if it got no login.
+        makePrivateFolder(dirname(hub.run.credentials(hub.environment, 'airflow').folder))
+      }
       for (const { text } of await writeContainerEnvs(open, client, signal)) warn(observer, text)
       // An import publishes the catalog only if it writes an entry.
       if (survey.inPlace !== undefined)

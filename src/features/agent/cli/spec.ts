@@ -13,7 +13,7 @@ export const AGENT_COMMAND = defineCommand({
   name: 'agent',
   summary: 'Run a local, read-only caching proxy for Vault',
   description:
-    'Runs a read-only proxy for Vault. The proxy logs in on behalf of its clients, so they need no credentials. While Vault is unavailable, the proxy serves cached responses, up to the time limit set by agent.outage in plenum.yaml. If the proxy listens on a port, every user on the machine can read secrets through it.',
+    'Runs a read-only proxy for Vault. The proxy logs in on behalf of its clients, so they need no Vault credentials. While Vault is unavailable, the proxy serves cached responses, up to the time limit set by agent.outage in plenum.yaml. On a port, it answers only clients that send the token in the file client_token.',
   options: {
     '--role <name>': 'role to log in as: airflow (default), airflow-shared, team-NAME or project-NAME',
     '--credentials <folder>': {

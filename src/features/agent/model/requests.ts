@@ -2,9 +2,10 @@
  * Handles a client's request, and responds in the format of Vault's API.
  *
  * Invariant: the agent forwards only reads under `<mount>/data/`, and sends Vault only the path and the version. Token
- * lookups and mount lookups are answered locally, so clients never see the agent's token.
+ * lookups and mount lookups are answered locally, so clients never see the agent's Vault token.
  */
-import { exactJsonText, type Json, parseExactJson } from '../../../base/sensitive/index.ts'
+import { createHash, timingSafeEqual } from 'node:crypto'
+import { exactJsonText, type Json, parseExactJson, type Sensitive } from '../../../base/sensitive/index.ts'
 import { encodePath, type JsonRecord, VaultUsageError } from '../../../vault/index.ts'
 import type { AgentFile } from '../../../core/credentials/agent-file.ts'
 import type { CacheResult, ResponseCache } from './cache.ts'
@@ -24,6 +25,8 @@ export interface Reply {
 export interface AgentContext extends Pick<AgentFile, 'role' | 'mount' | 'namespace'> {
   readonly keeper: ResponseCache
   readonly isSocket: boolean
+  /** The token that clients must present. Undefined if the socket's mode or the pod's network keeps others out. */
+  readonly token: Sensitive<string> | undefined
 }
 
 const LOOPBACK = /^(?:127\.0\.0\.1|localhost)(?::\d+)?$/i
@@ -33,7 +36,7 @@ export async function handleAgentRequest(
   { method, url = '', headers }: AgentRequest,
   serving: AgentContext,
 ): Promise<Reply> {
-  const { keeper, mount, role, namespace, isSocket } = serving
+  const { keeper, mount, role, namespace, isSocket, token } = serving
   // Blocks DNS rebinding: a web page whose hostname resolves to 127.0.0.1 still sends that hostname in the Host header.
   if ((!isSocket && !LOOPBACK.test(String(headers['host']))) || 'origin' in headers || 'sec-fetch-site' in headers)
     return refusal(403, 'rejects requests from browsers, and requires 127.0.0.1 or localhost in the Host header')
@@ -42,6 +45,8 @@ export async function handleAgentRequest(
   if (path === undefined) return refusal(400, 'received an invalid path')
   if (path === 'sys/health')
     return reply(200, { initialized: true, sealed: false, standby: false, agent: { role, ...keeper.state } })
+  if (token !== undefined && !isSameToken(headers['x-vault-token'], token))
+    return refusal(403, 'requires its token, from the file client_token, in the X-Vault-Token header')
   // Blocks SSRF: a program that was tricked into fetching a URL sends neither of these headers.
   if (!('x-vault-token' in headers || 'x-vault-request' in headers))
     return refusal(412, 'requires the header X-Vault-Request: true, or an X-Vault-Token header with any value')
@@ -56,6 +61,12 @@ export async function handleAgentRequest(
   if (query === null) return refusal(400, 'accepts only the query parameter "version"')
   const version = Number(query[1] ?? 0)
   return replyOf(await keeper.read(version === 0 ? path : `${path}?version=${version}`))
+}
+
+/** Compares digests, so that the time reveals neither the token's length nor its content. */
+function isSameToken(given: AgentRequest['headers'][string], token: Sensitive<string>): boolean {
+  const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
+  return typeof given === 'string' && timingSafeEqual(digest(given), digest(token.reveal()))
 }
 
 function replyOf(found: CacheResult): Reply {

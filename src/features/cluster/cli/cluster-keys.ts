@@ -89,7 +89,6 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
       password: passwordOf(admin, passwordFile, screen, how.signal),
       identities: flags.identity && identitiesOf(flags, screen),
       rateLimit,
-      credentials: flags.credentials,
       oidc: await oidcOf(flags, screen, how.signal),
       approve: approving(flags, screen),
       preview: dryRun?.preview,

@@ -41,9 +41,9 @@ export const KEY_COMMANDS = [
     name: 'harden',
     summary: 'Set up access and an administrator, then revoke the root token',
     description:
-      "Checks the audit devices. Creates the hub's mount, policies, roles and credentials. Also sets up a rate limit, a login method for users, and an administrator account. Revokes the root token once the administrator has logged in. Writes no secret values.",
+      "Checks the audit devices. Creates the hub's mount, policies and roles. Also sets up a rate limit, a login method for users, and an administrator account. Revokes the root token once the administrator has logged in. Writes no secret values.",
     options: HARDEN_OPTIONS,
-    examples: ['plenum cluster harden -e prod --no-credentials --identity platform.key'],
+    examples: ['plenum cluster harden -e prod --identity platform.key'],
     run: async (options, screen) => (await commands()).harden(options, screen),
   }),
   defineCommand({

@@ -117,7 +117,6 @@ export type UnsealFlags = Flags<typeof UNSEAL_OPTIONS>
 export const HARDEN_OPTIONS = {
   ...IDENTITY,
   ...ADMINISTRATOR,
-  '--no-credentials': 'issue no secret ID to this machine; hosts get their own by invitation',
   '--rate-limit <number>': { help: 'maximum requests per second from one address (default: 5000)', parse: parseCount },
   '--oidc-issuer <url>': 'OIDC provider that users log in with (default: password login)',
   '--oidc-client-id <id>': "the cluster's client ID at the OIDC provider",

@@ -12,7 +12,7 @@ import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { readTokens } from '../../../core/credentials/tokens.ts'
 import { readAuthMounts, staticToken, type TokenProvider } from '../../../vault/index.ts'
 import { issueCredentials, issueOne, issuerId } from '../../../core/credentials/credentials.ts'
-import { readCredentials } from '../../../core/runtime/credential-files.ts'
+import { hasLoginFiles } from '../../../core/runtime/stored-logins.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
 import { usageError } from '../../../base/findings/failure.ts'
@@ -61,8 +61,6 @@ export interface HardenOptions
   readonly rateLimit?: number | undefined
   /** The OIDC client for user logins. Default: users log in with passwords. */
   readonly oidc?: OidcClient | undefined
-  /** Whether this machine gets the roles' secret IDs and Airflow's settings. Default true. */
-  readonly credentials?: boolean | undefined
 }
 
 export interface Hardened extends AccessChanged {
@@ -95,16 +93,12 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
     ]
     const last = await administratorSteps(at, root, options)
     const isIdle = [...forHub, ...last].every(({ says }) => says.length === 0)
-    const { preview, credentials = true } = options
-    if (isIdle && preview !== undefined) await previewSetUp(at, credentials, preview)
-    let issued = isIdle && preview === undefined ? await setUpCluster(at, credentials) : []
-    const setUpStep = step(
-      !isIdle,
-      `write the user policies${credentials ? ", any missing credentials, and Airflow's settings" : ''}`,
-      async () => {
-        issued = await setUpCluster(at, credentials)
-      },
-    )
+    const { preview } = options
+    if (isIdle && preview !== undefined) await previewSetUp(at, preview)
+    let issued = isIdle && preview === undefined ? await setUpCluster(at) : []
+    const setUpStep = step(!isIdle, 'write the user policies, and update any credentials on this machine', async () => {
+      issued = await setUpCluster(at)
+    })
     const approve: HardenOptions['approve'] = async (steps, address) => {
       if (preview === undefined) return options.approve(steps, address)
       for (const one of steps) preview(one)
@@ -156,18 +150,16 @@ async function logInToHarden(
   return { tokens: staticToken(token), isRoot: false }
 }
 
-async function setUpCluster(at: Hardening, issues: boolean): Promise<string[]> {
+async function setUpCluster(at: Hardening): Promise<string[]> {
   const { hub, observer } = at
   await publishHub(hub.hub, { ...at, target: hub.target })
-  if (!issues) return []
   const { credentials, settings } = await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), at)
   for (const warning of settings.warnings) warn(observer, warning)
   return [...credentials.issued, ...(await issueTimerCredentials(at))]
 }
 
 /** Reports the changes that `setUpCluster` would make. The hub's roles must already exist. */
-async function previewSetUp(at: Hardening, issues: boolean, preview: Preview): Promise<void> {
-  if (!issues) return preview('update the user policies and the catalog if they are out of date')
+async function previewSetUp(at: Hardening, preview: Preview): Promise<void> {
   const { hub, endpoint } = at
   const access = accessOf(hub.hub, hub.target)
   await issueCredentials({ ...at, access, clusterId: await issuerId(endpoint), now: Date.now(), preview })
@@ -181,8 +173,7 @@ async function issueTimerCredentials(at: Hardening & PreviewOptions): Promise<st
   const clusterId = await issuerId(at.endpoint)
   for (const role of clusterTimerRoles(hub)) {
     const files = hub.run.credentials(hub.environment, role.short)
-    // The maintenance service gets its own credentials, so this machine needs them only for timers that it already has.
-    if (hub.target.maintenance !== undefined && readCredentials(files) === undefined) continue
+    if (!hasLoginFiles(files)) continue
     if (await issueOne(role, files, { ...at, clusterId, now: Date.now() })) issued.push(role.short)
   }
   return issued

@@ -87,7 +87,9 @@ export async function renew(options: RenewFlags, screen: Screen, roles: readonly
   }
   printRenewal(renewed, screen)
   if (Object.values(renewed).flat().length === 0)
-    screen.say(`nothing was renewed: run ${plenum('up')} to issue the first credentials`)
+    screen.say(
+      `nothing was renewed: ${hub.target.kind === 'remote' ? 'name a role' : `run ${plenum('up')}`} to issue the first credentials`,
+    )
   screen.document(renewed)
   return renewed.denied.length === 0 ? 0 : 1
 }

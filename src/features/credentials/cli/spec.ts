@@ -46,7 +46,7 @@ export const CREDENTIALS_COMMAND = defineCommand({
       name: 'renew',
       summary: 'Issue new secret IDs; the old ones keep working',
       description:
-        "Replaces each secret ID on this machine that is no longer valid or expires soon. The old secret IDs are not revoked right away. Once Airflow has restarted, a later run of this command revokes Airflow's old secret ID. Designed to run daily.",
+        "Replaces each secret ID on this machine that is no longer valid or expires soon. The old secret IDs are not revoked right away. Once Airflow has restarted, a later run of this command revokes Airflow's old secret ID. Designed to run daily. Naming a role that has no credentials on this machine issues its first secret ID, for you to hand to its client.",
       arguments: { '[role...]': 'roles to renew now; with --due or --older-than, only if they are due' },
       options: RENEW_OPTIONS,
       examples: ['plenum credentials renew airflow', 'plenum credentials renew --due 30d --schedule systemd'],

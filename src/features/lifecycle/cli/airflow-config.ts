@@ -9,6 +9,7 @@ import { configureManagedService } from '../managed-config.ts'
 import { type ManagedService, SERVICE_TITLES } from '../../../airflow/index.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { usageError } from '../../../base/findings/failure.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { prepareAuthMethods } from './auth-setup.ts'
 import type { AirflowConfigFlags } from './options.ts'
@@ -78,7 +79,9 @@ async function managedConfig(
   screen: Screen,
   service: ManagedService,
 ): Promise<number> {
-  const config = await configureManagedService(hub, service, { ...options, process: options.for, observer: screen })
+  const config = await interruptible((signal) =>
+    configureManagedService(hub, service, { ...options, process: options.for, observer: screen, signal }),
+  )
   if (config.changes !== undefined) return concludeDryRun(screen, config.changes, { service, file: config.file })
   const title = SERVICE_TITLES[service]
   screen.say(`Wrote ${shown(config.file)}. It contains Airflow's secret ID: do not commit or share it.`)

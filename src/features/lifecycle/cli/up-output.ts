@@ -72,7 +72,9 @@ function dockerLines({ service, compose, environment }: UpReport): string[] {
 
 function nextLines(report: UpReport): string[] {
   const { service, teams, airflow, compose, environment } = report
-  if (teams !== undefined) return teamLines(teams, airflow)
+  if (teams !== undefined)
+    return [...(teams.settings.length > 0 ? teamLines(teams, airflow) : []), ...connectLines(report)]
+  if (airflow.elsewhere !== undefined) return connectLines(report)
   if (airflow.policy !== undefined)
     return [
       `${MARGIN}Airflow keeps its own login: ${attachPolicyHint({ name: airflow.policy })}.`,
@@ -86,6 +88,15 @@ function nextLines(report: UpReport): string[] {
       : `${MARGIN}The service starts with Airflow: run \`docker compose up -d\` or \`astro dev start\`.`,
     `${MARGIN}The settings for an Airflow outside Docker are in ${airflow.file}.`,
   ]
+}
+
+function connectLines({ airflow: { elsewhere }, environment }: UpReport): string[] {
+  if (elsewhere === undefined) return []
+  return [
+    `No login for ${elsewhere.join(', ')} was stored on this machine.`,
+    `To connect a host, run ${plenum('credentials invite --host NAME', environment)}.`,
+    `To get a credential folder instead, run ${plenum(`credentials renew ${elsewhere.length > 1 ? 'ROLE' : elsewhere.join()}`, environment)}.`,
+  ].map((line) => `${MARGIN}${line}`)
 }
 
 function applyProblems({ apply, leftAlone }: UpReport, paint: Paint): string[] {

@@ -5,6 +5,8 @@ import { plural } from '../../../base/text/plural.ts'
 import { renderPlan } from '../../../core/plan/index.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { hasStore } from '../../../core/runtime/store-location.ts'
+import { storesLogin } from '../../../core/runtime/stored-logins.ts'
+import { accessOf, centralReader, roleOf } from '../../../hub/index.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { PreparationPreview } from '../prepare-hub.ts'
 import { findServiceStore } from '../../../core/runtime/service/store.ts'
@@ -22,12 +24,15 @@ export function showPreparation(
   screen.print(renderPlan(plan, { paint: screen.paint, all: false, now: Date.now() }))
   const { run, environment, target } = hub
   const settings = run.airflowEnv(environment)
+  const central = roleOf(accessOf(hub.hub, target), centralReader(hub.hub))
+  const hasSettings = central.login !== undefined || storesLogin(hub, central)
   const credentials = dirname(run.credentials(environment, 'airflow').folder)
   return [
     ...(start === undefined ? [] : target.kind === 'service' ? serviceStart(hub, start) : embeddedStart(hub, start)),
     plan.changes.length > 0 && `apply ${plural(plan.changes.length, 'change')} to environment ${environment}`,
     ...issued.map((role) => `issue a secret ID for role ${role}`),
-    `${existsSync(settings) ? 'refresh' : 'write'} ${shown(settings)} and the credential folders in ${shown(credentials)}`,
+    hasSettings &&
+      `${existsSync(settings) ? 'refresh' : 'write'} ${shown(settings)} and the credential folders in ${shown(credentials)}`,
   ].filter((change) => change !== false)
 }
 

@@ -2,7 +2,8 @@
 import { backendFolders } from '../../../../airflow/backend-folders.ts'
 import { indirectOption, jsonObjectOf } from '../../../../airflow/index.ts'
 import { BACKEND_CLASS_VARIABLES } from '../../../../airflow/other-backend.ts'
-import { AGENT_TOKEN, isVaultBackend } from '../../../../airflow/settings.ts'
+import { parseRecord } from '../../../../base/json/record.ts'
+import { isForAgent, isVaultBackend } from '../../../../airflow/settings.ts'
 import { CommandError } from '../../../../base/findings/failure.ts'
 import { formComplaint } from '../../../../hub/rules/vault-paths.ts'
 import { type Kwargs, refersToPlenumFile } from '../../../../sources/clean-up/backend-reach.ts'
@@ -28,7 +29,7 @@ export function ownBackends(settings: Settings): OwnBackend[] {
   return BACKEND_CLASS_VARIABLES.flatMap((variable): OwnBackend[] => {
     const text = settings.get(`${variable}_KWARGS`) ?? ''
     const command = settings.get(`${variable}_KWARGS_CMD`) ?? ''
-    const isPlenums = refersToPlenumFile(text || command) || text.includes(AGENT_TOKEN)
+    const isPlenums = refersToPlenumFile(text || command) || isForAgent(parseRecord(text) ?? {})
     if (!isVaultBackend(settings.get(variable)?.trim()) || isPlenums) return []
     const prefix = `${variable}_KWARG__`
     const singles = [...settings].filter(([name]) => name.startsWith(prefix))

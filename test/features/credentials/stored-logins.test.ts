@@ -1,13 +1,13 @@
-/** An administrator's machine that has only a session. The tests must run in order. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+/** Which of production's logins an administrator's machine gets. The tests must run in order. */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { freePort } from '../../ports.helper.ts'
 import { launchServer, stopServers } from '../../support/plenum-server.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'plenum-session-only-'))
+const folder = mkdtempSync(join(tmpdir(), 'plenum-stored-logins-'))
 const HARDEN = 'cluster harden --password-file password --yes'
 let root: string
 
@@ -67,11 +67,11 @@ afterAll(async () => {
 })
 
 it('hardens, applies and adds an administrator without issuing a secret ID', async () => {
-  await plenum(`${HARDEN} --no-credentials`, 0, root)
+  await plenum(HARDEN, 0, root)
   await plenum('apply --yes')
-  expect(await plenum('people remove admin --yes', 1)).toContain('`plenum cluster harden --no-credentials --admin')
-  await plenum(`${HARDEN} --no-credentials --admin second`)
-  expect(await plenum(`${HARDEN} --no-credentials --dry-run`)).not.toContain('secret ID')
+  expect(await plenum('people remove admin --yes', 1)).toContain('`plenum cluster harden --admin')
+  await plenum(`${HARDEN} --admin second`)
+  expect(await plenum(`${HARDEN} --dry-run --trust`)).not.toContain('secret ID')
   expect(await plenum('credentials')).not.toContain('secret-id')
 })
 
@@ -84,7 +84,7 @@ it.for(['status', 'verify'])('gets advice from `%s` to invite the hosts', async 
 
 it('is not sent to `plenum up` after a revocation is lifted', async () => {
   await plenum('revoke sync --yes')
-  expect(await plenum('revoke sync --lift --yes')).toMatch(/run `plenum apply -e prod`.*credentials invite -e prod/)
+  expect(await plenum('revoke sync --lift --yes')).toContain('`plenum credentials renew sync -e prod`')
 })
 
 it("imports, and reads back with Airflow's role, without storing a secret ID", async () => {
@@ -107,9 +107,61 @@ it('is told to log in when the session has expired', async () => {
   put(file, saved)
 })
 
-it('gets secret IDs from a plain `harden`, and then the usual advice', async () => {
+const stored = () =>
+  files(/\/secret_id$/)
+    .map((path) => path.split('/').at(-2) ?? '')
+    .sort()
+const lasting = async () =>
+  JSON.parse(await plenum('credentials --json -q'))
+    .credentials.filter(({ issuer }) => issuer)
+    .map(({ name }) => name)
+    .sort()
+
+it('stores and issues no lasting login with `up`, `adopt`, `import` or `harden`, also without the maintenance service', async () => {
+  const text = readFileSync(join(folder, 'plenum.yaml'), 'utf8')
+  put('plenum.yaml', text.replace(', maintenance: { skip: [backup] }', '').replace('"4.8"', '"4.8", page: true'))
+  expect(await plenum('up --dry-run')).not.toMatch(/secret ID|airflow\.env/)
+  const { verify, airflow } = JSON.parse(await plenum('up --yes --json -q'))
+  expect(airflow.elsewhere).toEqual(['airflow'])
+  expect(verify.ok).toBe(true)
+  expect(JSON.stringify(verify)).not.toMatch(/untried|isSimulated/)
+  put('more.env', 'AIRFLOW_VAR_OTHER_TOKEN=planted-other\n')
+  await plenum('import env-file more.env --project cranes --yes')
   await plenum(HARDEN)
-  expect(files(/airflow\/secret_id/)).toHaveLength(1)
-  await plenum('revoke sync --yes')
-  expect(await plenum('revoke sync --lift --yes')).toContain('run `plenum up -e prod`')
+  mkdirSync(join(folder, 'dags'))
+  put('dags/a.py', 'from airflow.sdk import Variable\nVariable.get("shift")\n')
+  expect(await plenum('adopt --skip wiring --skip database --allow-dirty --yes')).toContain('roles and policies')
+  expect([stored(), await lasting()]).toEqual([[], []])
+  expect(await plenum('verify', 1)).toContain('role airflow has no live secret ID')
+})
+
+it("stores a named role's login, with its page's, and keeps only those until they are deleted", async () => {
+  await plenum('credentials renew airflow --dry-run')
+  expect(stored()).toEqual([])
+  await plenum('credentials renew airflow')
+  const own = '.plenum/credentials/prod'
+  expect(files(/airflow\/(?:backend_kwargs.json|page_login.json|airflow.env)$/)).toHaveLength(3)
+  await plenum('up --yes')
+  expect([stored(), await lasting()]).toEqual([
+    ['airflow', 'airflow-page'],
+    ['airflow', 'airflow-page'],
+  ])
+  await plenum('credentials renew ci')
+
+  // The copies on Airflow's host keep working, and the pipeline's login was never handed over.
+  rmSync(join(folder, own), { recursive: true })
+  await plenum(`credentials retire ci --machine ${hostname()} --yes`)
+  await plenum('up --yes')
+  expect([stored(), await lasting()]).toEqual([[], ['airflow', 'airflow-page']])
+})
+
+it("hands Airflow's login to a managed service, and no other", async () => {
+  const text = readFileSync(join(folder, 'plenum.yaml'), 'utf8').replace('page: true', 'backend: wheel')
+  put('plenum.yaml', text.replace(/address: "[^"]+"/, '$&, airflow_address: "https://vault.example.com:8200"'))
+  expect(await plenum('airflow config astro --dry-run')).toContain('issue a secret ID')
+  expect(stored()).toEqual([])
+  await plenum('airflow config astro')
+  expect(stored()).toEqual(['airflow'])
+  const read = (name: string) => readFileSync(join(folder, '.plenum/credentials/prod/airflow', name), 'utf8')
+  expect(read('astro/variables.env')).toContain(read('secret_id'))
 })
