@@ -78,6 +78,6 @@ it('writes JSON that round-trips', () => {
     login: '',
   }
   const json = formatConnectionJson(connection).reveal()
-  expect(json).toBe('{"conn_type":"http","password":"p","port":1,"extra":{"a":{"b":1}}}')
+  expect(json).toBe('{"conn_type":"http","login":"","password":"p","port":1,"extra":{"a":{"b":1}}}')
   expect(formatConnectionJson(parse(json)).reveal()).toBe(json)
 })

@@ -70,7 +70,7 @@ function inUri(connId: string, record: JsonObject): Connection {
   return { ...parseUnambiguousUri(connId, sensitive(uri)), description: textOf(connId, record, 'description') }
 }
 
-/** Formats a connection as JSON, with the same keys that are stored in Vault. Empty fields are omitted. */
+/** Formats a connection as JSON, with the same keys that are stored in Vault. */
 export function formatConnectionJson(connection: Connection): Sensitive<string> {
   return storedConnection(connection).map((stored) => JSON.stringify(stored))
 }

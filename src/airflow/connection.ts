@@ -2,8 +2,7 @@
  * Defines the `Connection` type, which represents an Airflow connection throughout Plenum. Also has helpers that handle
  * JSON values as Python does.
  *
- * The parsers distinguish an empty field from a missing field wherever Airflow does. Writing loses that distinction,
- * because `storedConnection` omits both.
+ * The parsers distinguish an empty field from a missing field wherever Airflow does.
  */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 

@@ -94,7 +94,11 @@ function readUri(connId: string, uri: Json | undefined, generation: ProviderGene
 function parseUri(connId: string, text: string): AirflowReading {
   try {
     const connection: Connection = parseConnectionUri(connId, sensitive(text))
-    return hasSpilledPassword(text) ? lost(SPILLED_PASSWORD) : { kind: 'connection', connection }
+    // Airflow's model takes an empty password for none. The Task SDK keeps the empty string.
+    const password = connection.password?.reveal() ? connection.password : undefined
+    return hasSpilledPassword(text)
+      ? lost(SPILLED_PASSWORD)
+      : { kind: 'connection', connection: { ...connection, password } }
   } catch (error) {
     if (error instanceof AirflowFormatError)
       return lost(error.code === 'airflow-uri' ? 'the URI is invalid' : EXTRA_NOT_AN_OBJECT)

@@ -26,7 +26,7 @@ it('stores the eight fields by their names', () => {
   })
 })
 
-it('omits empty fields, but not a port of 0', () => {
+it('keeps the empty fields that a task tells from missing ones, and a port of 0', () => {
   const stored = storedConnection({
     connId: 'x',
     connType: '',
@@ -36,7 +36,7 @@ it('omits empty fields, but not a port of 0', () => {
     port: 0,
     extra: sensitive({}),
   })
-  expect(stored.reveal()).toEqual({ port: 0 })
+  expect(stored.reveal()).toEqual({ host: '', password: '', port: 0, extra: '{}' })
 })
 
 it('stores a variable as a string under "value", even if it is empty', () => {

@@ -59,7 +59,7 @@ describe('parseConnectionUri', () => {
     ['x://x://h', { connType: 'x', host: '', schema: '' }],
     ['x://h?__extra__=%7B%7D&a=1', { connType: 'x', host: 'h', schema: '', extra: {} }],
     ['x://h?__extra__=', { connType: 'x', host: 'h', schema: '' }],
-    ['x://u:@h#f', { connType: 'x', host: 'h', login: 'u', schema: '' }],
+    ['x://u:@h#f', { connType: 'x', host: 'h', login: 'u', password: '', schema: '' }],
     ['x://h?__proto__=1', { connType: 'x', host: 'h', schema: '', extra: JSON.parse('{"__proto__":"1"}') as Json }],
   ])('reads %s', (uri, fields) => {
     expect(shown(parse(uri))).toEqual(fields)

@@ -72,8 +72,7 @@ function parse(connId: string, text: string): Connection {
     connType: normalizeConnType(scheme),
     host: marks === 2 && host !== '' && url.scheme !== '' ? `${url.scheme}://${host}` : host,
     login: username === undefined ? undefined : unquote(username),
-    // Treat an empty password as no password, as Airflow's model does. The Task SDK keeps the empty string.
-    password: password === undefined || password === '' ? undefined : sensitive(unquote(password)),
+    password: password === undefined ? undefined : sensitive(unquote(password)),
     schema: unquote(url.path.replace(/^./su, '')),
     port,
     extra: extraOf(connId, url.query),

@@ -48,10 +48,13 @@ describe('a connection', () => {
     })
   })
 
-  it('omits empty fields, but keeps empty values in extra', () => {
+  it('omits null fields, but keeps empty ones', () => {
     const fields = wrapped({ conn_type: 'x', host: '', login: null, extra: {}, 'extra.a': '', 'extra.b': null })
-    expect(assembleData('connection', fields).reveal()).toEqual({ conn_type: 'x', extra: { a: '', b: null } })
-    expect(assembleData('connection', wrapped({ conn_type: 'x', extra: {} })).reveal()).toEqual({ conn_type: 'x' })
+    expect(assembleData('connection', fields).reveal()).toEqual({ conn_type: 'x', host: '', extra: { a: '', b: null } })
+    expect(assembleData('connection', wrapped({ conn_type: 'x', extra: {} })).reveal()).toEqual({
+      conn_type: 'x',
+      extra: '{}',
+    })
   })
 
   it('has a numeric port, even if it was copied as a string', () => {

@@ -10,6 +10,7 @@
  * normalization, so that it can be compared.
  */
 import { isJsonObject } from '../airflow/connection.ts'
+import { storedFields } from '../airflow/stored.ts'
 import { exactNumberText, type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
@@ -19,8 +20,7 @@ import type { Mapping } from './value.ts'
 type Kind = DeclaredEntry['kind']
 
 /**
- * Builds the data to store in Vault. Drops a connection's empty fields, converts its port to a number, and stores a
- * variable as a single string.
+ * Builds the data to store in Vault. Converts a connection's port to a number, and stores a variable as a single string.
  */
 export function assembleData(
   kind: Kind,
@@ -28,8 +28,8 @@ export function assembleData(
 ): Sensitive<Record<string, Json>> {
   const tree: Tree = new Map()
   for (const [name, value] of fields) insertAtPath(tree, splitFieldPath(name), storedValue(kind, name, value.reveal()))
-  const data = Object.entries(treeToMapping(tree)).filter(([, value]) => kind !== 'connection' || !isEmpty(value))
-  return sensitive(Object.fromEntries(data))
+  const data = treeToMapping(tree)
+  return sensitive(kind === 'connection' ? storedFields(data) : data)
 }
 
 export function flattenData(kind: Kind, data: Sensitive<Record<string, Json>>): ReadonlyMap<string, Sensitive<Json>> {
@@ -39,14 +39,6 @@ export function flattenData(kind: Kind, data: Sensitive<Record<string, Json>>): 
     else fields.set(joinFieldPath([key]), sensitive(value))
   }
   return fields
-}
-
-/**
- * Checks whether a connection field is empty. Airflow ignores empty fields, so Plenum does not store them. Empty values
- * inside `extra` are still stored.
- */
-export function isEmpty(value: Json): boolean {
-  return value === null || value === '' || (isJsonObject(value) && Object.keys(value).length === 0)
 }
 
 /**

@@ -290,7 +290,7 @@ class EntryReader {
     this.#entries.push({ entry, path, fields })
   }
 
-  /** Adds a single-valued field. An empty literal is skipped, because empty fields are not stored. */
+  /** Adds a single-valued field. An empty literal means that the field is unset. */
   #field(name: string, raw: Json | undefined, place: ValueContext, path: DocPath, into: DraftField[]): void {
     if (raw === undefined || raw === '') return
     const reading = readValue(raw, place, this.#folder)

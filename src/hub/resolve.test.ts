@@ -261,7 +261,11 @@ describe('a connection as a URI', () => {
       port: 5432,
       'extra.sslmode': 'require',
     })
-    expect(resolved(project('connections:\n  a: { uri: "http://h" }'))).toEqual({ conn_type: 'http', host: 'h' })
+    expect(resolved(project('connections:\n  a: { uri: "http://h" }'))).toEqual({
+      conn_type: 'http',
+      host: 'h',
+      schema: '',
+    })
   })
 
   it('keeps extra as a string when parsing it would change its numbers', () => {

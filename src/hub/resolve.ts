@@ -11,7 +11,6 @@ import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts
 import { isSourceReference, sourceName } from './allow-list.ts'
 import { ReferenceGuard } from './allowed-references.ts'
 import { INVALID_URI, readUri, URI_FIELD } from './connection-uri.ts'
-import { isEmpty } from './entry-data.ts'
 import { EXPANSION_TOO_LARGE } from '../base/text/expansion-budget.ts'
 import { type EnvFile, type EnvLayers, type HubFiles, readEnvLayers } from './env-layers.ts'
 import type { EnvSource } from './dotenv.ts'
@@ -197,7 +196,7 @@ function portOf(value: Sensitive<string>): Sensitive<Json> | undefined {
  */
 function storedField(entry: DeclaredEntry, name: string, value: Sensitive<Json>): ResolvedField | undefined {
   const isTop = entry.kind === 'connection' && splitFieldPath(name).length === 1 && name !== URI_FIELD
-  return isTop && isEmpty(value.reveal()) ? undefined : { kind: 'value', value }
+  return isTop && value.reveal() === '' ? undefined : { kind: 'value', value }
 }
 
 type ReadReference = Extract<Reference, { kind: 'env' | 'file' }>

@@ -36,7 +36,7 @@ it('a connection without a provided URI gets a valid placeholder URI', () => {
     name,
     field.kind === 'value' && field.value.reveal(),
   ])
-  expect(Object.fromEntries(fields)).toEqual({ conn_type: 'generic', host: 'placeholder-shop_url' })
+  expect(Object.fromEntries(fields)).toEqual({ conn_type: 'generic', host: 'placeholder-shop_url', schema: '' })
 })
 
 it('a plenum.yaml that is not valid UTF-8 is rejected', () => {

@@ -21,7 +21,14 @@ describe('seeding secrets in a test', () => {
           e: { ...stored, password: sensitive('p/w') },
         },
       }),
-    ).toEqual(Object.fromEntries(['a', 'b', 'c', 'd', 'e'].map((id) => [`airflow/connections/${id}`, stored])))
+    ).toEqual(
+      Object.fromEntries(
+        ['a', 'b', 'c', 'd', 'e'].map((id) => [
+          `airflow/connections/${id}`,
+          'ad'.includes(id) ? { ...stored, schema: '' } : stored,
+        ]),
+      ),
+    )
   })
 
   it('keeps string variables unchanged and writes other values as JSON', () => {

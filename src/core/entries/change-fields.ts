@@ -1,6 +1,7 @@
 /**
  * Changes fields of one entry, both in the files that define them and in Vault. Used by `set`, `edit` and `restore`.
  */
+import { MAY_BE_EMPTY } from '../../airflow/stored.ts'
 import { randomBytes } from 'node:crypto'
 import { normalizeConnType } from '../../airflow/index.ts'
 import { entryData, entryFoldersOf, withReadableSources } from '../apply/index.ts'
@@ -251,6 +252,8 @@ export function inStoredForm({ kind, declared }: Entry, changes: Changes): Chang
     const text = textOf(value)
     if (kind !== 'connection' || field.startsWith('extra.'))
       return kind === 'variable' || declared?.fields.get(field)?.kind === 'env' ? text : value
+    // In plenum.yaml, an empty string means that the field is unset.
+    if (value.reveal() === '' && MAY_BE_EMPTY.has(field) && declared?.external !== false) return value
     if (value.reveal() === null || text.reveal() === '' || (field === 'extra' && text.reveal() === '{}'))
       return undefined
     if (field !== 'port') return field === 'conn_type' ? text.map(normalizeConnType) : text

@@ -64,7 +64,7 @@ describe('desiredState', () => {
     const fields = new Map([
       ['conn_type', exact('http')],
       ['port', exact('5432')],
-      ['host', exact('')],
+      ['description', exact('')],
       ['extra.deep', exact({ a: 1 })],
     ])
     expect(desire({ entry: declare('connection', 'c'), fields }).fields).toEqual(

@@ -12,9 +12,10 @@ import {
   sensitive,
 } from '../../base/sensitive/index.ts'
 
-/**
- * Returns a digest for each field. Empty fields are omitted, because Airflow treats empty and missing fields the same.
- */
+/** Airflow's versions and processes disagree on whether any other empty field is missing. */
+const KEPT_IF_EMPTY: ReadonlySet<string> = new Set(['host', 'login', 'schema'])
+
+/** Returns a digest for each field that is not missing. */
 export function digestsOf(
   reading: Exclude<AirflowReading, { kind: 'lost' }>,
   key: FingerprintKey,
@@ -24,7 +25,8 @@ export function digestsOf(
   return Object.fromEntries(
     Object.entries(fields).flatMap(([name, field]) => {
       const value = field instanceof Sensitive ? field : sensitive(field ?? null)
-      return isEmpty(value.reveal()) ? [] : [[name, fingerprint(value, key)]]
+      const isKept = value.reveal() === '' && KEPT_IF_EMPTY.has(name)
+      return isEmpty(value.reveal()) && !isKept ? [] : [[name, fingerprint(value, key)]]
     }),
   )
 }

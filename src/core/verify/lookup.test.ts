@@ -8,7 +8,7 @@ const variable = { ...connection, kind: 'variable' } as const
 const stored = (data: Readonly<Record<string, Json>>) => sensitive(data)
 
 describe('the outcome of looking up a stored entry', () => {
-  it('has a digest for each field that Airflow receives, except empty ones', () => {
+  it('has a digest for each field that Airflow receives, even an empty host', () => {
     const outcome = outcomeOfStored(
       connection,
       stored({ conn_type: 'http', host: '', port: 443, password: 'planted', extra: { a: 1 } }),
@@ -19,6 +19,7 @@ describe('the outcome of looking up a stored entry', () => {
       kind: 'resolved',
       digests: {
         conn_type: fingerprint(sensitive('http'), key),
+        host: fingerprint(sensitive(''), key),
         port: fingerprint(sensitive(443), key),
         password: fingerprint(sensitive('planted'), key),
         extra: fingerprint(sensitive({ a: 1 }), key),

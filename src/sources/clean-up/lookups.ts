@@ -3,9 +3,10 @@
  * then its environment, then the database. `plenum adopt` and `plenum import finish` never make a change that alters
  * the result of a lookup. Pure.
  */
+import { withoutEmptyFields } from '../../airflow/stored.ts'
 import { connectionEnvName, type JsonObject, storedVariable, variableEnvName } from '../../airflow/index.ts'
 import { readConnectionText } from '../read/written-connection.ts'
-import { canonicalJson, type Sensitive } from '../../base/sensitive/index.ts'
+import { isSameJson, type Sensitive } from '../../base/sensitive/index.ts'
 
 /** A value that code requests. An `environment` lookup reads the process environment directly. */
 export interface Lookup {
@@ -104,7 +105,7 @@ function changeIn(old: AirflowProcess, now: AirflowProcess | undefined, lookup: 
   const why = now?.remark === undefined || lookup.kind === 'environment' ? '' : `: ${now.remark}`
   if (is === undefined)
     return { ...lookup, change: 'lost', text: `${today}, but would no longer find it after the change${why}` }
-  if (isSameData(was.data, is.data)) return undefined
+  if (was.data === is.data || isSameJson(was.data.reveal(), is.data.reveal())) return undefined
   return {
     ...lookup,
     change: 'replaced',
@@ -112,8 +113,9 @@ function changeIn(old: AirflowProcess, now: AirflowProcess | undefined, lookup: 
   }
 }
 
+/** Whether these are copies of one value. They may differ in their empty fields. */
 export function isSameData(one: Sensitive<JsonObject>, other: Sensitive<JsonObject>): boolean {
-  return one === other || canonicalJson(one.reveal()) === canonicalJson(other.reveal())
+  return one === other || isSameJson(withoutEmptyFields(one.reveal()), withoutEmptyFields(other.reveal()))
 }
 
 /**

@@ -6,6 +6,7 @@
  * Airflow keeps reading a skipped entry from where it is stored now.
  */
 import type { JsonObject } from '../../airflow/index.ts'
+import { withoutEmptyFields } from '../../airflow/stored.ts'
 import { flattenData } from '../../hub/index.ts'
 import { type Fingerprint, type FingerprintKey, fingerprint, type Sensitive } from '../../base/sensitive/index.ts'
 import type { Origin, SourceKind } from './found.ts'
@@ -37,7 +38,7 @@ export type CollisionResult<T> =
 
 /**
  * Decides which entries to keep when several have the same id. More than one is kept only if their values are
- * identical.
+ * identical, apart from empty fields.
  */
 export function resolveCollision<T extends Comparable>(
   items: readonly T[],
@@ -45,7 +46,9 @@ export function resolveCollision<T extends Comparable>(
   key: FingerprintKey,
 ): CollisionResult<T> {
   if (items.length === 1) return { kind: 'same', kept: items }
-  const marks = new Map<T, Fingerprint>(items.map((item) => [item, fingerprint(item.data, key)]))
+  const marks = new Map<T, Fingerprint>(
+    items.map((item) => [item, fingerprint(item.data.map(withoutEmptyFields), key)]),
+  )
   const marksOf = (some: readonly T[]): Set<Fingerprint | undefined> => new Set(some.map((item) => marks.get(item)))
   if (marksOf(items).size === 1) return { kind: 'same', kept: items }
   const preferred = items.filter(({ origins }) => origins.some(({ source }) => source === prefer))
@@ -64,7 +67,7 @@ export function resolveCollision<T extends Comparable>(
 
 function differingFields(items: readonly Comparable[], key: FingerprintKey): string[] {
   const all = items.map(({ kind, data }) => {
-    const fields = flattenData(kind, data)
+    const fields = flattenData(kind, data.map(withoutEmptyFields))
     return new Map([...fields].map(([name, value]) => [name, fingerprint(value, key)]))
   })
   const names = new Set(all.flatMap((fields) => [...fields.keys()]))

@@ -7,6 +7,7 @@
  * airflow suite compares the list with both versions.
  */
 import type { JsonObject } from '../../airflow/index.ts'
+import { withoutEmptyFields } from '../../airflow/stored.ts'
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
 import type { FoundEntry, SourceKind } from './found.ts'
 
@@ -95,7 +96,7 @@ export function isUntouchedDefault({ kind, id, data, description, team, origin }
   if (kind !== 'connection' || !SOURCES_WITH_DEFAULTS.has(origin.source) || !Object.hasOwn(DEFAULT_CONNECTIONS, id))
     return false
   if ((description ?? '') !== '' || team !== undefined) return false
-  const { host, ...rest } = data.reveal()
+  const { host, ...rest } = withoutEmptyFields(data.reveal())
   const { host: usual, ...defaultRest } = DEFAULT_CONNECTIONS[id] ?? {}
   return isDefaultHost(id, host, usual) && canonicalJson(rest) === canonicalJson(defaultRest)
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { readExtra } from './extra-text.ts'
 
 describe('readExtra', () => {
-  it.each(['', '  ', '{}', ' { } '])('reads %j as no extra', (text) => {
+  it.each(['', '  '])('reads %j as no extra', (text) => {
     expect(readExtra(text)).toEqual({ kind: 'none' })
   })
 
@@ -12,6 +12,7 @@ describe('readExtra', () => {
     ['{"digits": "9007199254740993 1.0", "1.0": true}', { digits: '9007199254740993 1.0', '1.0': true }],
     ['{"quoted": "\\"1.0"}', { quoted: '"1.0' }],
     ['{"a": 9007199254740991}', { a: 9007199254740991 }],
+    [' { } ', {}],
     ['{"a": 1.50}', { a: 1.5 }],
   ])('returns %s as an object', (text, value) => {
     expect(readExtra(text)).toEqual({ kind: 'object', value })

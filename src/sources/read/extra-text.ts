@@ -21,6 +21,5 @@ export function readExtra(text: string): ExtraReading {
   const { value } = parsed
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return { kind: 'refused', why: 'json' }
   if (isTooDeep(value)) return { kind: 'refused', why: 'deep' }
-  if (Object.keys(value).length === 0) return { kind: 'none' }
   return numbersSurvive(text) ? { kind: 'object', value: value as JsonObject } : { kind: 'text', value: text }
 }

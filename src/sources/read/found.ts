@@ -100,7 +100,7 @@ interface FoundAs<Kind extends string> {
   /**
    * The entry's id. Its meaning and the form of `data` depend on `kind`:
    *
-   * - connection: the conn_id. `data` has the connection's non-empty fields. `extra` is an object, or the
+   * - connection: the conn_id. `data` has the connection's stored fields. `extra` is an object, or the
    *   original JSON string if parsing would change its numbers.
    * - variable: the key. `data` is `{"value": "<text>"}`.
    * - secret: `<project>/<name>` or `<name>`. `data` is unchanged.

@@ -44,8 +44,12 @@ export function nameOf(unit: Unit): string {
 export function joined(first: Unit, rest: readonly Unit[]): Unit {
   if (rest.length === 0) return first
   const [member, ...members] = first.members
+  // The copies may differ in their empty fields, and Airflow prefers any other source to its database.
+  const { data } =
+    [first, ...rest].find(({ origins }) => origins.some(({ source }) => source !== 'airflow-db')) ?? first
   return {
     ...first,
+    data,
     origins: [first, ...rest].flatMap(({ origins }) => origins),
     members: [member, ...members, ...rest.flatMap((unit) => unit.members)],
   }

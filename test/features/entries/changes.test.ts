@@ -90,7 +90,7 @@ it("records a pipeline's actor and run, a person's name, and a token's user and 
 it('shows no author for writes, deletions and re-creations outside Plenum', async () => {
   await hub.add('orders', 'http://orders')
   await hub.write('connections/trading/orders', { conn_uri: `http://orders?${CANARY}=1` })
-  expect(await fieldsOf('orders')).toEqual([null, ['conn_type', 'host']])
+  expect(await fieldsOf('orders')).toEqual([null, ['conn_type', 'host', 'schema']])
   const { stdout, stderr } = await plenum('history orders')
   expect([stdout, stderr]).toEqual([expect.stringMatching(/^2 .* no record$/m), expect.stringContaining('outside')])
 
@@ -126,7 +126,7 @@ it('keeps version authors and times through a rename and a move, and records who
   expect((await plenum('history after')).stdout.split('\n').slice(1, 4)).toEqual([
     expect.stringMatching(/^1-2 +copied .*\(mover\) +rename in GitHub Actions$/),
     expect.stringMatching(/^2 +current .* library +host$/),
-    expect.stringMatching(/^1 .* library +conn_type, host$/),
+    expect.stringMatching(/^1 .* library +conn_type, host, schema$/),
   ])
   const { changes } = await hub.run((open, how) => hubHistory(open, how))
   expect(changes.filter(({ id }) => id === 'after')).toMatchObject([{ action: 'copied', reported: { actor: 'mover' } }])

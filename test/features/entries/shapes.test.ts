@@ -76,7 +76,8 @@ it('`declare` adds and updates the record', async () => {
   for (const text of [`${HEAD}projects:\n  shop: {}\n`, withDb('{ external: true }'), outdated]) {
     writeFileSync(path(), text)
     await run('declare db --yes')
-    expect(read()).toBe(withDb(`{ external: true } ${RECORD}`))
+    // `declare` reads only the names of the fields, so it lists the URI's empty schema too.
+    expect(read()).toBe(withDb('{ external: true } # plenum: postgres (host, schema, login, password)'))
   }
   expect(JSON.parse(await run('declare db --json -q')).status).toBe('unchanged')
 })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { BACKEND, PLENUM_BACKEND } from '../../../src/airflow/settings.ts'
+import { withEveryLogin } from '../../support/every-login.helper.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 import { openTarget } from '../../support/target.helper.ts'
 
@@ -33,7 +34,7 @@ projects: { shop: { variables: { day: monday } } }
     declare,
     settings,
     async up() {
-      const { status, stderr } = await run('up --yes')
+      const { status, stderr } = await withEveryLogin(place.hub, 'prod', () => run('up --yes'))
       expect(status, stderr).toBe(0)
       return /BACKEND=['"]?([\w.]+)/.exec(settings())?.[1]
     },

@@ -114,6 +114,7 @@ export async function enterConnection(
       else if (answer !== '') values.set(name, answer)
     }
   }
+  if (fields.get('password') === '') fields.delete('password')
   return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
 }
 

@@ -12,6 +12,8 @@
  * client may write the claimed version first, so sync also checks that the value matches the claim's digest. Claims for
  * the same version use different keys, so concurrent instances never overwrite each other's claims.
  */
+import { isJsonObject } from '../../../airflow/connection.ts'
+import { withoutEmptyFields } from '../../../airflow/stored.ts'
 import { type CustomMetadata, SYNC_CLAIM, SYNC_HELD, SYNC_VERSION } from '../../../hub/index.ts'
 import { SYNC_DIGEST, SYNC_GONE } from '../../../hub/formats/marks.ts'
 import {
@@ -54,10 +56,10 @@ const CLAIM_DIGITS = 16
  */
 const MAX_PENDING = 16
 
-/** Returns the keyed digest of an entry's data and its `kind:id` (such as `connection:warehouse`). */
+/** Returns the keyed digest of an entry's data and its `kind:id` (such as `connection:warehouse`). Empty fields do not count. */
 export function digestOf(address: string, data: Sensitive<Json>, key: FingerprintKey): Fingerprint {
   return fingerprint(
-    data.map((clear) => [address, clear]),
+    data.map((clear) => [address, isJsonObject(clear) ? withoutEmptyFields(clear) : clear]),
     key,
   )
 }

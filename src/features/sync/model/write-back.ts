@@ -6,6 +6,7 @@
  * Vault is updated afterwards. If sync is killed in between, the next sync cycle finds that Airflow and Vault match.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
+import { withoutEmptyFields } from '../../../airflow/stored.ts'
 import { flattenData } from '../../../hub/index.ts'
 import { AirflowDatabaseError, type Columns, type RawRow, type RowChange } from '../../../airflow/db/index.ts'
 import type { RowReader } from '../../../sources/read/airflow-db/index.ts'
@@ -77,8 +78,8 @@ export function planWriteBack(
   { encrypt, isSecret }: Pick<WriteBackContext, 'encrypt' | 'isSecret'>,
 ): WriteBackPlan {
   const kind = raw.table
-  const old = flattenData(kind, before)
-  const now = flattenData(kind, after)
+  const old = flattenData(kind, before.map(withoutEmptyFields))
+  const now = flattenData(kind, after.map(withoutEmptyFields))
   const fields = [...new Set([...old.keys(), ...now.keys()])].filter((name) => !isSame(old.get(name), now.get(name)))
   const holdsSecret = fields.some((name) => {
     // An `extra` that is a plain string rather than an object could contain any secret.

@@ -43,7 +43,7 @@ function read(row: RawRow, keys: string | undefined = KEY): unknown {
 }
 
 describe('a connection', () => {
-  it('is converted to the stored form, without empty fields', () => {
+  it('is converted to the stored form, with its empty fields', () => {
     const row = connection({
       conn_type: 'postgresql',
       description: 'd',
@@ -58,7 +58,15 @@ describe('a connection', () => {
     expect(read(row)).toEqual({
       kind: 'connection',
       id: 'c',
-      data: { conn_type: 'postgresql', description: 'd', host: 'h', password: 'hello', port: 0, extra: { a: 1 } },
+      data: {
+        conn_type: 'postgresql',
+        description: 'd',
+        host: 'h',
+        login: '',
+        password: 'hello',
+        port: 0,
+        extra: { a: 1 },
+      },
       description: 'd',
       team: undefined,
       origin: {

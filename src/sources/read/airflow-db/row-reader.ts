@@ -4,8 +4,9 @@
  * Invariant: rows are read independently. An unreadable row becomes a finding that identifies the row but includes none
  * of its values. Whether a value is encrypted is determined by the row's flags, not by how the value looks.
  */
+import { storedFields } from '../../../airflow/stored.ts'
 import { isEmptied, type RawRow } from '../../../airflow/db/index.ts'
-import { Fernet, FernetError, type JsonObject } from '../../../airflow/index.ts'
+import { Fernet, FernetError } from '../../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { MAX_NESTING_DEPTH } from '../../../base/text/index.ts'
 import { type Finding, type FoundEntry, ImportError, type Note, type Origin, type Problem } from '../found.ts'
@@ -94,11 +95,10 @@ function connection(row: RawRow, cipher: Cipher): FoundEntry {
     port: portOf(columns['port'] ?? null, notes),
     extra,
   }
-  const filled = Object.entries(fields).filter(([, value]) => value !== undefined && value !== '')
   return {
     kind: 'connection',
     id: row.key,
-    data: sensitive(Object.fromEntries(filled) as JsonObject),
+    data: sensitive(storedFields(fields)),
     description: textIn(row, 'description'),
     team: teamOf(row),
     origin: rowOrigin(row),

@@ -120,7 +120,10 @@ describe('connections as JSON', () => {
     expect(found.map(({ id, data }) => [id, data.reveal()])).toEqual([
       ['depot', { conn_type: 'mysql', host: 'depot', login: 'd', password: 'pw', schema: 'db' }],
       ['lake', { conn_type: 'postgres', host: 'Lake' }],
-      ['queue', { conn_type: 'redis', host: 'queue', password: 'pw', port: 6379, schema: '0', description: 'd' }],
+      [
+        'queue',
+        { conn_type: 'redis', host: 'queue', login: '', password: 'pw', port: 6379, schema: '0', description: 'd' },
+      ],
       ['list', { conn_type: 'http' }],
     ])
     expect(found.flatMap((one) => notesOf(one, 'lossy'))).toEqual([])
@@ -238,7 +241,7 @@ describe('connections as lines', () => {
         },
         'connections.env:1',
       ],
-      ['b', { conn_type: 'aws', password: 'k', extra: { n: 1 } }, 'connections.env:4'],
+      ['b', { conn_type: 'aws', host: '', login: '', schema: '', password: 'k', extra: { n: 1 } }, 'connections.env:4'],
     ])
     expect(found.map((one) => notesOf(one, 'lossy'))).toEqual([
       [
@@ -503,7 +506,11 @@ describe('bad input', () => {
 
   it('with a byte order mark and CRLF is read', () => {
     expect(only(read('x.json', `\uFEFF${connections({ a: {} }).replaceAll('\n', '\r\n')}`)).id).toBe('a')
-    expect(only(read('x.env', '\uFEFFa=http://h\r\n')).data.reveal()).toEqual({ conn_type: 'http', host: 'h' })
+    expect(only(read('x.env', '\uFEFFa=http://h\r\n')).data.reveal()).toEqual({
+      conn_type: 'http',
+      host: 'h',
+      schema: '',
+    })
   })
 
   it('never produces a finding or note that contains part of a value', () => {

@@ -113,7 +113,7 @@ describe('airflow_settings.yaml', () => {
 
   it('may have CRLF, a byte order mark, keys in any case, and one mapping instead of a list', () => {
     const text = '\uFEFFAirflow:\r\n  Connections:\r\n    CONN_ID: a\r\n    conn_uri: http://h\r\n'
-    expect(only(read(text)).data.reveal()).toEqual({ conn_type: 'http', host: 'h' })
+    expect(only(read(text)).data.reveal()).toEqual({ conn_type: 'http', host: 'h', schema: '' })
   })
 
   it('keeps all of an extra that is a mapping, and notes that the Astro CLI does not', () => {

@@ -63,6 +63,7 @@ describe('.env files', () => {
       conn_type: 'redis',
       description: 'd',
       host: 'queue',
+      login: '',
       password: 'q-pw',
       schema: '0',
       port: 6379,

@@ -239,8 +239,8 @@ extraEnvFrom: |
   - configMapRef: {name: maps}
 `)
     expect(values(reading)).toEqual([
-      ['connection', 'gcp', { conn_type: 'http', host: 'h', login: 'u', password: 'p' }],
-      ['connection', 'other', { conn_type: 'http', host: 'other' }],
+      ['connection', 'gcp', { conn_type: 'http', host: 'h', login: 'u', password: 'p', schema: '' }],
+      ['connection', 'other', { conn_type: 'http', host: 'other', schema: '' }],
       ['name', 'LINE', { value: 'x\n' }],
       ['name', 'TOKEN', { value: 'x' }],
       ['variable', 'hello', { value: 'Hi!' }],
@@ -281,7 +281,7 @@ extraSecrets:
 `)
     expect(values(reading)).toEqual([
       ['name', 'unused', { value: 'u' }],
-      ['connection', 'db', { conn_type: 'http', host: 'h' }],
+      ['connection', 'db', { conn_type: 'http', host: 'h', schema: '' }],
       ['name', 'TOKEN', { value: 't' }],
     ])
     expect(reading.findings).toEqual([])

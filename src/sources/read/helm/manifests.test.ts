@@ -23,7 +23,10 @@ function read(...texts: string[]) {
   const { found, findings, facts } = readHelm(texts.map((text, index) => textFile(`${index}.yaml`, text)))
   expect(JSON.stringify([findings, facts, found.map(({ notes, origin }) => [notes, origin])])).not.toContain('planted')
   return {
-    values: found.map(({ kind, id, data }) => `${kind} ${id} ${String(Object.values(data.reveal()).at(-1))}`),
+    values: found.map(
+      ({ kind, id, data }) =>
+        `${kind} ${id} ${String(Object.values(data.reveal()).findLast((one) => one !== '') ?? '')}`,
+    ),
     codes: findings.map(({ severity, code, id }) => `${severity} ${code} ${id ?? ''}`.trim()),
     found,
     facts,

@@ -32,7 +32,7 @@ describe('a connection', () => {
   it('written as strings by the Vault CLI gets a normalised type and a numeric port', () => {
     const data = { conn_type: 'postgresql', port: '5432', extra: '{"a": 1}', host: '' }
     const stored = form('connection', data)
-    expect(stored.data).toEqual({ conn_type: 'postgres', port: 5432, extra: { a: 1 } })
+    expect(stored.data).toEqual({ conn_type: 'postgres', host: '', port: 5432, extra: { a: 1 } })
     expect(stored.notes).toEqual([
       'normalised: Airflow reads the connection type as postgres',
       'normalised: the port is converted from a string to a number, as Airflow does',
@@ -54,7 +54,7 @@ describe('a connection', () => {
     expect(stored.notes?.[1]).toMatch(
       /^lossy: the connection is converted from a URI to separate fields; these details may have been lost when the URI was created: the description/,
     )
-    expect(form('connection', { uri: 'http://h/' }).data).toEqual({ conn_type: 'http', host: 'h' })
+    expect(form('connection', { uri: 'http://h/' }).data).toEqual({ conn_type: 'http', host: 'h', schema: '' })
     expect(form('connection', { conn_uri: '{"conn_type": "http"}' }).data).toEqual({ conn_type: 'http' })
   })
 
@@ -138,7 +138,7 @@ describe('an extra in a URI', () => {
   it.each(['uri', 'conn_uri'])('in %s is kept as a string if parsing would change its numbers', (key) => {
     const extra = '{"id": 12345678901234567890}'
     const { data, notes } = form('connection', { [key]: `http://h/?__extra__=${encodeURIComponent(extra)}` })
-    expect(data).toEqual({ conn_type: 'http', host: 'h', extra })
+    expect(data).toEqual({ conn_type: 'http', host: 'h', schema: '', extra })
     expect(notes?.at(-1)).toContain('the extra field is stored as a JSON string')
   })
 })

@@ -66,7 +66,7 @@ function connectionForm(id: string, record: JsonObject): StoredForm {
     description: texts.get('description'),
     host: texts.get('host'),
     login: texts.get('login'),
-    password: connection.password,
+    password: kept['password'] === '' ? sensitive('') : connection.password,
     schema: texts.get('schema'),
     port: typeof connection.port === 'number' ? connection.port : undefined,
     extra: connection.extra,

@@ -60,7 +60,7 @@ def query_differing(conf: Any, key: str, in_vault: Mapping[tuple[str, str], Any]
                     found = in_vault.get((kind, row[id_column]))
                     own = row_value(kind, dict(row))
                     if found is not None and (
-                        own is None or digests_of(key, kind, own) != digests_of(key, kind, found)
+                        own is None or digests_of(key, kind, own, ()) != digests_of(key, kind, found, ())
                     ):
                         differing.append(f"{kind}:{row[id_column]}")
     return differing

@@ -86,7 +86,12 @@ def is_distinctive(name: str, value: Any) -> bool:
 
 
 def is_equal(one: Data | None, other: Data | None) -> bool:
-    return _is_same(*(data and (tree_of(data) or data) for data in (one, other)))
+    """Empty fields count as absent."""
+    return _is_same(*(data and _filled(tree_of(data) or data) for data in (one, other)))
+
+
+def _filled(data: Data) -> Data:
+    return {name: value for name, value in data.items() if name not in FIELDS or value not in EMPTY}
 
 
 def _is_same(one: Any, other: Any) -> bool:
