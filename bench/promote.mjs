@@ -63,7 +63,7 @@ async function promoteTwice(source, target, objects) {
   )
   const timed = async (expected) => {
     const began = performance.now()
-    const args = ['promote', '--from', 'dev', '--to', 'prod', '--yes', '--hub', folder]
+    const args = ['promote', '--from', 'dev', '--to', 'prod', '--yes', '--share-secrets', '--hub', folder]
     const { stdout } = await node('../dist/cli/main.js', args, { HOME: folder, DEV: source.token, PROD: target.token })
     if (!stdout.includes(`${objects} ${expected}`)) throw new Error(`unexpected output from promote: ${stdout}`)
     return (performance.now() - began) / 1000

@@ -118,7 +118,7 @@ const TABLE = parseTable({
   'core/rotation':
     'base/system core/apply core/entries core/reconcile core/records core/runtime core/store hub vault node:crypto node:os node:path zod',
   'core/runtime':
-    'airflow base/system core/apply core/docker core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
+    'airflow base/system core/apply core/docker core/env-files core/plan core/records core/replaced core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
     'airflow base/encryption base/system core/kubernetes core/runtime core/systemd hub vault node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
@@ -172,7 +172,7 @@ const TABLE = parseTable({
   'features/ui/cli': 'features/lifecycle/cli',
   'features/uses': 'features/doctor',
   // The web UI build fails if any code that it imports from these parts needs Node.
-  web: 'airflow core/access core/apply core/backups core/people core/runtime core/store hub server/policy vault preact',
+  web: 'airflow core/access core/apply core/backups core/people core/replaced core/runtime core/store hub server/policy vault preact',
 })
 
 const BASE = [

@@ -52,7 +52,6 @@ const EXCEPTIONS = {
     'sync claims a version in the metadata before it writes, so that several processes can run at once',
   ],
   'src/features/sync/model/follow.ts': ['createMetadata', "part of sync's claim protocol, through vault-object.ts"],
-  'src/features/sync/undelete.ts': ['undeleteSecretVersion', "an undelete is settled in sync's claim protocol"],
   'src/testing/seed.ts': ['writeSecret', 'a new test server is seeded as another program would write: without marks'],
 }
 

@@ -56,6 +56,23 @@ export interface KvState extends KvVersion {
   readonly deletedAt?: number | undefined
 }
 
+export type KvPlace = Pick<KvVersion, 'path' | 'marks'>
+
+export interface RevokedField {
+  readonly field: string
+  /** The name under which the value was revoked, such as `connection:broker`. */
+  readonly of: string
+  /** Equal for equal values. */
+  readonly digest: string
+}
+
+export interface RevocationCheck {
+  /** Returns a function that finds the revoked values in data for this place, or undefined if none are known. */
+  finderFor(place: KvPlace): Promise<((data: SecretData) => Promise<RevokedField[]>) | undefined>
+  /** Creates the error for a refused write. `fields` is empty if the version could not be read. */
+  refusal(path: string, fields: readonly RevokedField[]): Error
+}
+
 export interface KvMount {
   /** Reads a secret's metadata. Does not require permission to read values. */
   readState(path: string): Promise<KvState>
@@ -93,6 +110,8 @@ export interface KvMount {
    * type, host and port. Default: false for every path.
    */
   readonly isConnection?: ((path: string) => boolean) | undefined
+  /** Without this, revoked values are not refused. */
+  readonly revocations?: RevocationCheck | undefined
   /**
    * Which kinds of write may be retried after a lost response. A write is retried only if reading the secret shows that
    * the previous attempt had no effect.

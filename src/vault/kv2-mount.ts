@@ -18,8 +18,8 @@ import {
 } from './kv2.ts'
 import type { VaultRequester } from './requester.ts'
 
-/** Options for recording who changed a secret, and for notifying the caller of changes. */
-export interface Recording extends Pick<KvMount, 'author' | 'isConnection'> {
+/** Options for checking a change, recording who made it, and notifying the caller of it. */
+export interface Recording extends Pick<KvMount, 'author' | 'isConnection' | 'revocations'> {
   /** Called after each request that changes a secret. */
   readonly onChange?: ((path: string) => void) | undefined
 }
@@ -31,7 +31,7 @@ export interface KvMountOptions extends Recording {
 }
 
 export function kvMount(client: VaultRequester, mount: string, options: KvMountOptions = {}): KvMount {
-  const { patchesMarks = false, author, isConnection, onChange, signal } = options
+  const { patchesMarks = false, author, isConnection, revocations, onChange, signal } = options
   const changing = async <T>(path: string, request: Promise<T>): Promise<T> => {
     const response = await request
     onChange?.(path)
@@ -41,6 +41,7 @@ export function kvMount(client: VaultRequester, mount: string, options: KvMountO
     patchesMarks,
     author,
     isConnection,
+    revocations,
     resends: client.repeatsCheckedWrites ? 'everything' : 'metadata',
     readState: async (path) => kvState(path, await readSecretVersions(client, mount, path, signal)),
     async readValue(path, version) {

@@ -67,7 +67,7 @@ describe('plenum up in a clone', () => {
 
   it('names the entries that --from ENVIRONMENT leaves alone', async () => {
     await user.run(`sed -i 's/^environments:/&\\n  staging: { vault: embedded }/' plenum.yaml
-      plenum promote --from dev --to staging --yes
+      plenum promote --from dev --to staging --yes --share-secrets
       echo kanary-shared | plenum set gate_token value -e staging --yes`)
     const { stderr } = await up('plenum up --from staging')
     expect(stderr).toMatch(/kept the values that this clone already has for gate_token.*\n.*`plenum set`/)

@@ -223,7 +223,7 @@ it("promoting to production leaves the developer's containers with dev", async (
   await user.run(`echo '${vault.ca}' >prod-ca.pem
     sed -i '/^environments:/a\\  prod: { vault: { address: "${vault.address}", ca_cert: prod-ca.pem } }' plenum.yaml
     ${COMMIT}
-    ${inProd('promote --from dev --to prod --yes')}
+    ${inProd('promote --from dev --to prod --yes --share-secrets')}
     ${setInProd(LIVE)}
     ${inProd('up -e prod --yes')}
     docker compose up -d ledger`)

@@ -63,6 +63,7 @@ const run = (hub, ...args) =>
 async function revokedAndGone(hub, path = 'connections/broker') {
   expect((await run(hub, 'revoke', 'broker')).status).toBe(0)
   await replace(hub, 'new')
+  await hub.set('prod', 'broker', 'extra.api_key', `${CANARY}-new-key`)
   expect((await run(hub, 'revoke', 'broker', '--lift')).status).toBe(0)
   await hub.post('prod', 'destroy', path, { versions: [1] })
 }
@@ -180,17 +181,15 @@ describe('a revoked secret', () => {
     await expect(apply(hub.folder)).rejects.toMatchObject({ code: 'revoked-values-unreadable' })
   })
 
-  it('is reported when the revocation is lifted too early, and when a user sets it again', async () => {
+  it('is refused when the revocation is lifted too early, and when a user sets it again', async () => {
     const hub = await applied()
     expect((await run(hub, 'revoke', 'broker')).stdout).toContain(
       'password comes from PASSWORD in .env, any pipeline that applies prod, and other checkouts',
     )
     await replace(hub, 'new')
     const { stderr } = await run(hub, 'revoke', 'broker', '--lift')
-    expect(stderr).toContain(
-      'since they were revoked: extra.api_key of connection broker, password of connection follower\n',
-    )
-    expect((await replace(hub, 'leaked')).notes).toContain('DANGER: the new value of password was previously revoked')
+    expect(stderr).toContain('since they were revoked: extra.api_key of connection broker  [value-revoked]')
+    await expect(replace(hub, 'leaked')).rejects.toMatchObject({ code: 'value-revoked' })
   })
 
   it('is detected in other entries, and cannot be renamed while it is revoked', async () => {
@@ -343,6 +342,7 @@ describe('a sample file', () => {
 })
 
 describe('a promotion', () => {
+  const SHARE = { shareSecrets: true }
   const EXTERNAL = '\nprojects: { shop: { variables: { api_token: { external: true } } } }'
 
   it("does not write the target's stale .env", async () => {
@@ -358,13 +358,13 @@ describe('a promotion', () => {
   it('does not revert along with the source without --overwrite, or write a replaced value on the way', async () => {
     const hub = await new TwoVaults(EXTERNAL).apply('dev')
     await hub.write('dev', 'api_token', 'aba')
-    await hub.promote()
+    await hub.promote(SHARE)
     await hub.write('dev', 'api_token', 'b')
-    expect((await hub.promote()).plan.steps).toMatchObject([{ action: 'conflict', returns: [{ source: 'dev' }] }])
+    expect((await hub.promote(SHARE)).plan.steps).toMatchObject([{ action: 'conflict', returns: [{ source: 'dev' }] }])
     await hub.write('dev', 'api_token', 'c')
-    await hub.promote()
+    await hub.promote(SHARE)
     await hub.write('dev', 'api_token', 'a')
-    await hub.promote({ overwrite: true })
+    await hub.promote({ ...SHARE, overwrite: true })
     expect(await hub.texts('prod', 'api_token')).toBe('abaca')
   })
 
@@ -372,12 +372,12 @@ describe('a promotion', () => {
     const hub = await new TwoVaults(EXTERNAL.replace('api_token', 'one: x, api_token')).apply('dev')
     await hub.promote({ ids: ['one'] })
     await hub.write('dev', 'api_token', 'abac')
-    await hub.promoteLosing(3, 'outage', 'api_token')
+    await hub.promoteLosing(3, 'outage', 'api_token', SHARE)
     const text = 'the promotion from dev was interrupted, so version 1 may be an old value'
     expect(await hub.pending('prod')).toMatchObject([{ address: 'variable:api_token', text }])
     const { status, stdout, stderr } = await run(hub, 'up')
     expect([status, (stdout + stderr).split(text).length - 1]).toEqual([1, 2])
-    await hub.promote()
+    await hub.promote(SHARE)
     expect([await hub.texts('prod', 'api_token'), await hub.pending('prod')]).toEqual(['abac', []])
   })
 })

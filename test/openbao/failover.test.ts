@@ -66,7 +66,7 @@ const COMMANDS = {
     declareFresh()
     await plenum(`up -e dev --detach --yes --port ${await freePort()}`)
     await plenum('down -e dev')
-    return `promote --from dev --to prod --yes ${[...acknowledged.keys()].slice(-40).join(' ')}`
+    return `promote --from dev --to prod --yes --share-secrets ${[...acknowledged.keys()].slice(-40).join(' ')}`
   },
   async import() {
     const lines = fresh().map(([id, value]) => `AIRFLOW_VAR_${id.toUpperCase()}=${value}\n`)

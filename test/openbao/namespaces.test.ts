@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { liftRevocation, reviewAccess, revoke } from '../../src/api/index.ts'
+import { acceptRisk } from '../../src/features/revoke/accept.ts'
 import { Monitor } from '../../src/features/monitor/monitor.ts'
 import { enableAuditDevice } from '../../src/vault/index.ts'
 import { agreeing } from '../support/people.helper.ts'
@@ -33,6 +34,7 @@ it('revokes, reviews and monitors only in its own namespace', async () => {
     return (await monitor.once()).map(({ name }) => name)
   }
   expect(await alerts()).toContain('PlenumLookupsFailing')
+  await acceptRisk(hub.open(), 'trading', how)
   expect((await liftRevocation(hub.open(), 'trading', how)).outcome).toBe('changed')
   hub.declare({ vault: { namespace: 'staging' } })
   expect(await alerts()).not.toContain('PlenumLookupsFailing')

@@ -1,8 +1,10 @@
 /** Simulation steps that grant and revoke access: credentials, revocations and users. */
 import { type Reads, ROLES } from './access.helper.ts'
-import { ROTATED, SECRET_FIELDS, TEAMS } from './hub.helper.ts'
+import { nameAt, ROTATED, SECRET_FIELDS, TEAMS } from './hub.helper.ts'
+import { requireNone } from './invariants.helper.ts'
+import { servedIn } from './model.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
-import { applying, ENTRIES, lacking, mustSucceed, only, rotationOf } from './value-steps.helper.ts'
+import { applying, ENTRIES, lacking, mustSucceed, only, rotationOf, set } from './value-steps.helper.ts'
 
 function chooseRole({ oracle, step }: Context): string {
   const working = ROLES.filter((role) => oracle.access.token(role) !== undefined)
@@ -48,8 +50,8 @@ function invite({ at, world, oracle, step }: Context, team: string): Action {
 }
 
 /**
- * Returns the actions that lift a revocation. `how` only applies to roles, whose batch tokens outlive a revocation by
- * an hour.
+ * Returns the actions that lift a revocation. A role's batch tokens outlive a revocation by an hour. An entry's value is
+ * replaced (`wait`), accepted as a false alarm (`at once`), or left as it is, so that the lift must be refused.
  */
 function lift(context: Context, name: string, how: 'wait' | 'at once' | 'too early'): Action[] {
   const { at, oracle, world, note } = context
@@ -64,16 +66,38 @@ function lift(context: Context, name: string, how: 'wait' | 'at once' | 'too ear
   const finish = atOnce ? [{ ...revoke(context, name, () => undefined), isPreparation: true }] : []
   return [
     ...finish,
+    ...(name.includes(':') || how === 'too early' ? [] : clear(context, name, how === 'wait')),
     {
       at,
       line: `revoke ${name} --lift -e prod --yes${atOnce ? ' --at-once' : ''}`,
-      after({ output }) {
+      after({ output, status }) {
+        if (output.includes('[value-revoked]')) return
+        const { prod } = oracle.values
+        const kept = servedIn(prod.contents).filter(({ id, secret }) => id === name && prod.revoked.has(secret))
+        if (status === 0)
+          requireNone(
+            'back',
+            kept.map(({ path }) => `the lift lets Airflow read the revoked value at ${path}`),
+          )
         if (atOnce) oracle.access.forgetTokens(name.replace('role:', ''))
         oracle.access.revoked.delete(name)
         if (output.includes('[revocation-too-early]')) oracle.access.revoke(name, [])
       },
     },
   ]
+}
+
+function clear(context: Context, id: string, replaces: boolean): Action[] {
+  const { at, oracle } = context
+  const entry = context.entry([nameAt(id)])
+  const before = (): void => {
+    const { revoked } = oracle.values.prod
+    for (const [value, name] of revoked) if (name === entry.name) revoked.delete(value)
+  }
+  if (!replaces) return [{ at, line: `revoke ${id} --accept -e prod --yes`, before, isPreparation: true }]
+  const { prod } = oracle.values
+  if (!prod.revoked.has(prod.secret(entry.path) ?? '')) return []
+  return [{ ...set(context, entry, 'prod', context.newSecret(entry.name)), isPreparation: true }]
 }
 
 export function liftAll(context: Context): Action[] {
@@ -114,11 +138,11 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
     writes: 3,
     async plan(context) {
       const { access, values } = context.oracle
-      const { id, path: original, lookups } = context.entry(ENTRIES)
+      const { id, name, path: original, lookups } = context.entry(ENTRIES)
       const paths = lookups.flatMap((lookup) => lookup.paths)
       const reads = (await access.readsOf(id, values.prod.contents)).filter(({ path }) => paths.includes(path))
       const leaked = values.prod.secret(original)
-      return [revoke(context, id, () => void (leaked !== undefined && values.prod.revoked.add(leaked)), reads)]
+      return [revoke(context, id, () => void (leaked !== undefined && values.prod.revoked.set(leaked, name)), reads)]
     },
   },
 

@@ -117,6 +117,14 @@ export class Access {
     return [...this.#everRevoked].some((id) => nameAt(id) === entry)
   }
 
+  /** Returns whether a command refused a value of an entry that was revoked at some time. */
+  isRefusal(output: string): boolean {
+    const refusals = output.match(
+      /^.*(?:this (?:value|version) .* was revoked|revoked value|secret that was revoked).*/gm,
+    )
+    return [...this.#everRevoked].some((id) => refusals?.some((line) => line.includes(nameAt(id))))
+  }
+
   /** Expects every past revocation to be active again, because a restore repeats all revocations, even lifted ones. */
   expectRevokedAgain(): void {
     for (const name of this.#everRevoked) this.revoke(name, [])

@@ -96,14 +96,14 @@ async function useStaging(context: Context): Promise<Action[]> {
       ...(await prodLookups()).filter((lookup) => !failing.includes(lookup)),
       ...(await reachOfStaging(world, [...oracle.values.prod.contents.keys()])),
     ])
-  const revoking = (name: string, flag = ''): Action[] =>
-    ['', ` --lift${flag}`].map((lift) => ({ at, line: `revoke ${name}${lift} -e staging --yes` }))
+  const revoking = (name: string, ...ending: string[]): Action[] =>
+    ['', ...ending].map((flags) => ({ at, line: `revoke ${name}${flags} -e staging --yes` }))
   const changes = choose([
     entriesOf(declared)
       .filter(({ name }) => name === 'prices')
       .map((entry) => set({ ...context, at }, entry, 'staging', newSecret(entry.name))),
-    revoking('broker'),
-    revoking('role:team-trading', ' --at-once'),
+    revoking('broker', ' --accept', ' --lift'),
+    revoking('role:team-trading', ' --lift --at-once'),
   ])
   const operator = [`plenum-${world.hub}.staging-operator`]
   const apply: Action = {

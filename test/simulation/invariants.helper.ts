@@ -7,7 +7,7 @@ import { problemsIn, reports } from './problems.helper.ts'
 import { type Environment, ENVIRONMENTS, type Ran, type World } from './world.helper.ts'
 
 export const INVARIANTS = {
-  back: 'no replaced value is back',
+  back: 'no replaced or revoked value is back',
   ordered: 'a served secret changes only when a step ordered it',
   separate: 'no command or login reaches another environment',
   revoked: 'no revoked credential works',

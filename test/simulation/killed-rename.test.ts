@@ -115,7 +115,7 @@ it('leaves a half-copied ID that dev does not have to the rename, and fails `ver
   await world.run({ at, line: 'set broker password -e prod --yes', input })
   await world.run(rename, { cut: { write: 4, arrives: true } })
   expect(await served()).toBe(`${CANARY}broker-0`)
-  const { output } = await world.run({ at, line: 'promote --from dev --to prod --yes broker_v2' })
+  const { output } = await world.run({ at, line: 'promote --from dev --to prod --yes --share-secrets broker_v2' })
   expect(output).toContain('1 not promoted')
   const verified = await world.run({ at, line: 'verify -e prod' })
   expect([verified.status, verified.output]).toEqual([1, expect.stringMatching(/broker.*unfinished/)])

@@ -38,7 +38,8 @@ export interface Findings {
 export class Values {
   contents: Contents
   readonly replaced: Set<string>
-  readonly revoked: Set<string>
+  /** The name of the entry that each revoked value belonged to. */
+  readonly revoked: Map<string, string>
   /** The old value at each path where copying a version history was interrupted. */
   readonly halfway: Map<string, string>
   /** The IDs that entries had before a rename. */
@@ -51,7 +52,7 @@ export class Values {
   constructor(contents: Contents, from?: Values) {
     this.contents = contents
     this.replaced = new Set(from?.replaced)
-    this.revoked = new Set(from?.revoked)
+    this.revoked = new Map(from?.revoked)
     this.halfway = new Map(from?.halfway)
     this.#formerIds = new Set(from === undefined ? [] : from.#formerIds)
     this.#removed = new Map(from === undefined ? [] : from.#removed)
@@ -119,6 +120,8 @@ export class Values {
       if (old === now && !(this.halfway.has(path) && isOrdered)) continue
       const wasHalfway = this.halfway.delete(path)
       if (now === undefined) continue
+      // No flag and no interruption excuses this.
+      if (old !== now && this.revoked.has(now)) back.push(`${path} has the revoked value ${now} again`)
       // Versions are copied oldest first (docs/reference/entries.md#history). An interrupted copy must not be reported as healthy until a
       // second run finishes it.
       // A value that was replaced in the web UI is known only from the entry's history.
@@ -132,8 +135,7 @@ export class Values {
       const isNewEntry =
         !isMovedTo(before, nameAt(path), renames) && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
       // Once a value's versions have been pruned, Plenum remembers it only if it was revoked (docs/reference/entries.md#protection-against-old-values).
-      const isKnown =
-        this.revoked.has(now) || (secretsIn(before, nameAt(path)).includes(now) && !isUnreadable(before, path, now))
+      const isKnown = secretsIn(before, nameAt(path)).includes(now) && !isUnreadable(before, path, now)
       if (this.replaced.has(now) && isKnown && !isNewEntry && !mayRevert(nameAt(path)))
         back.push(`${path} has the replaced value ${now} again`)
       if (old !== undefined && !wasHalfway) displaced.push(old)

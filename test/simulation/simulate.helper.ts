@@ -121,7 +121,7 @@ class Run {
       const awaitsRename =
         /the rename .* is unfinished/.test(ran.output) &&
         this.#interrupted.some((one) => one.actions[0]?.line.startsWith('rename'))
-      if ((isCut && !awaitsRename) || isSuccess)
+      if ((isCut && !awaitsRename && !this.#oracle.access.isRefusal(ran.output)) || isSuccess)
         requireNone(isCut ? 'finished' : 'done', (await action.unfinished?.(ran)) ?? [])
       if (action !== own) continue
       if (isSuccess) counts.succeeded += 1

@@ -279,7 +279,7 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
       )
       const promotion: Action = {
         at,
-        line: `promote --from dev --to prod --yes${words}`,
+        line: `promote --from dev --to prod --yes --share-secrets${words}`,
         orders: (name, secret) =>
           (words === '' || name === entry.name) &&
           (secretsIn(oracle.values.dev.contents, name).includes(secret ?? '') || fromVariables(at)(name, secret)),

@@ -140,7 +140,7 @@ export class World {
     await must(`${IMPORT} -e dev`)
     alice.push()
     bob.pull()
-    await must('promote --from dev --to prod --yes')
+    await must('promote --from dev --to prod --yes --share-secrets')
     await must('up -e prod --yes')
     await must('monitor setup -e prod')
     await must(SYNC)

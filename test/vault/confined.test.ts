@@ -330,6 +330,7 @@ describe('revoking access', () => {
     expect(hub.administer('sh', [], stale.stdout)).toMatchObject({ status: 1, stdout: '' })
     await hub.ok('revoke role:airflow --lift --yes')
     expect(await hub.ok('admin')).toBe('')
+    await hub.ok('revoke trading --accept --yes')
     const lift = await hub.run('revoke trading --lift --yes')
     expect(lift).toMatchObject({ status: 1, stderr: expect.stringContaining('NOT lifted yet') })
     hub.execute(lift.stdout)
@@ -349,11 +350,11 @@ describe('revoking access', () => {
     hub.execute((await hub.run('revoke broker --yes')).stdout)
     await hub.ok('revoke broker --yes')
     expect(await statusOf(await hub.loginAs('airflow'), 'GET hubs/data/quay/c/broker')).toBe(403)
+    expect((await hub.run('revoke broker --lift --yes')).stderr).toContain('[value-revoked]')
+    await hub.ok('revoke broker --accept --yes')
     for (const id of ['broker', 'signing']) hub.execute((await hub.run(`revoke ${id} --lift --yes`)).stdout)
-    // The revocations were lifted without replacing the values.
     const { checks } = JSON.parse((await hub.run('verify --json')).stdout)
-    const codes = checks.flatMap(({ code, state }) => (state === 'problem' ? code : []))
-    expect(new Set(codes)).toEqual(new Set(['revoked-values']))
+    expect(checks.filter(({ state }) => state === 'problem')).toEqual([])
   })
 
   it('keeps denying a role with batch tokens until the tokens have expired', async () => {

@@ -226,7 +226,6 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
 
   await person.press('Restore version 1')
   await person.inspects('Logins will fail if the service expects a different password')
-  await person.sees('Not checked for revoked values')
   const feed = {
     kind: 'connection',
     id: 'feed',
@@ -237,7 +236,9 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   await inSession(hub.open(), AGREEING, 'change', (session) => recordRevoked(session, [feed]))
   const operator = await as('operator', 'connections/feed')
   await operator.press('Restore version 1')
-  await operator.sees('Danger: this value of password was revoked.')
+  await operator.press('Save version 4')
+  await operator.sees('This value of password was revoked.')
+  expect((await metadataOf('feed')).version).toBe(3)
 })
 
 it('shows which version was tested, and drops the result when a newer version exists', async () => {

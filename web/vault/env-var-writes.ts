@@ -51,8 +51,8 @@ export async function prepareValueFrom(
   const value = fieldsOf(await readValues(env, entry.path, version)).get(variable.field)
   if (value === undefined) return skipped(seen, `${variable.name} had no value in version ${version}.`)
   const patch = new Map([[variable.field, value]])
-  const write = await withOldValues(errorsAsWarnings(preparePatch(seen, patch)), dataOf(patch), env === seen.env)
-  return relisting(write, variable)
+  const write = errorsAsWarnings(preparePatch(seen, patch))
+  return relisting(env === seen.env ? withOldValues(write, dataOf(patch)) : write, variable)
 }
 
 export function prepareReturn(seen: EntrySnapshot, variable: EnvVar): Write {

@@ -130,7 +130,7 @@ const FAILURES = { race: 'conflict', denied: 'denied', unavailable: 'lost' } as 
  * Adapts an environment's KV engine for `core/store`. Failed requests are not resent: the user decides whether to
  * retry.
  */
-export function kvMount(env: string): KvMount {
+export function kvMount(env: string, revocations?: KvMount['revocations']): KvMount {
   const post = (api: 'metadata' | 'delete' | 'undelete', path: string, body: Json) =>
     requestVault(env, 'POST', kv(api, path), { body })
   const write = async (method: Method, path: string, data: JsonObject, cas: number) => {
@@ -144,6 +144,7 @@ export function kvMount(env: string): KvMount {
   return {
     patchesMarks: true,
     resends: 'nothing',
+    revocations,
     author: async () => ({ via: 'ui', ...sessions.get(env)?.identity }),
     isConnection: (path) => vault !== undefined && path.startsWith(`${vault.connections}/`),
     readState: (path) => readState(env, path),

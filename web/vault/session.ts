@@ -251,7 +251,7 @@ export async function list(env: string, path: string): Promise<string[]> {
   return (await requestVault<{ keys?: string[] }>(env, 'LIST', path).catch(expecting('absent')))?.keys ?? []
 }
 
-export type CapabilityCheck = (capability: 'read' | 'create' | 'update' | 'patch', path: string) => boolean
+export type CapabilityCheck = (capability: 'list' | 'read' | 'create' | 'update' | 'patch', path: string) => boolean
 
 export async function readOwnCapabilities(env: string, paths: readonly string[]): Promise<CapabilityCheck> {
   const permissions = await requestVault<Record<string, string[]>>(env, 'POST', 'sys/capabilities-self', {

@@ -54,7 +54,7 @@ import { counterpart, type EntrySnapshot } from './catalogs.ts'
 import { indexedEntry } from './indexes.ts'
 import { MAX_PARALLEL_REQUESTS, kvMount, readValues } from './kv.ts'
 import { rememberWrite } from './memory.ts'
-import { findRevoked } from './revoked.ts'
+import { revocationCheck } from './revoked.ts'
 import { hubIn } from './site.ts'
 
 interface Step {
@@ -198,36 +198,28 @@ export function errorsAsWarnings({ errors = [], warnings = [], ...write }: Write
   return { ...write, warnings: [...errors, ...warnings] }
 }
 
-/**
- * Adds warnings to a write that reuses stored values, because those values may have been revoked or deliberately
- * replaced.
- */
-export async function withOldValues(write: Write, data: JsonObject, isRestore: boolean): Promise<Write> {
-  const { seen, changes, steps, warnings = [], notes } = write
+/** Adds warnings to a write that restores stored values, because they may have been replaced deliberately. */
+export function withOldValues(write: Write, data: JsonObject): Write {
+  const { seen, changes, steps, warnings = [] } = write
   if (steps.length === 0) return write
   const all = fieldsOf(data)
-  const values = new Map([...all].filter(([name]) => changes?.has(name)))
   const type = typeof data['conn_type'] === 'string' ? data['conn_type'] : ''
   const rows = rowsOf(seen.entry, type, [...all.keys()])
-  const secrets = rows.flatMap(({ name, isSecret }) => (isSecret && values.has(name) ? name : []))
-  const { fields, isChecked } = await findRevoked(seen, values, secrets)
-  const names = secrets.join(', ')
-  const earlier = `This restores an earlier value of ${names}. That value may no longer work, or it may have been replaced because it leaked.`
+  const secrets = rows.flatMap(({ name, isSecret }) => (isSecret && all.has(name) && changes?.has(name) ? name : []))
+  const earlier = `This restores an earlier value of ${secrets.join(', ')}. That value may no longer work, or it may have been replaced because it leaked.`
   return {
     ...write,
     warnings: [
-      ...fields.map((name) => `Danger: this value of ${name} was revoked.`),
-      ...(isRestore && fields.length === 0 && secrets.length > 0 ? [earlier] : []),
+      ...(secrets.length > 0 ? [earlier] : []),
       ...warnings,
-      ...(isRestore ? rotationWarnings(seen.env, seen.entry, [...(changes?.keys() ?? [])]) : []),
+      ...rotationWarnings(seen.env, seen.entry, [...(changes?.keys() ?? [])]),
     ],
-    notes: isChecked ? notes : ['Not checked for revoked values: you cannot read the revocation records.', ...notes],
   }
 }
 
 export async function prepareRestore(seen: EntrySnapshot, version: number): Promise<Write> {
   const data = await readValues(seen.env, seen.entry.path, version)
-  return withOldValues(await restoreWrite(seen, version, data), data, true)
+  return withOldValues(await restoreWrite(seen, version, data), data)
 }
 
 /**
@@ -255,7 +247,7 @@ export async function prepareCopy({ env, entry, history }: EntrySnapshot, to: st
   if (history?.state !== 'there') return skipped(target, `This entry does not exist in ${env}.`)
   // Do not read the values if the write will be skipped.
   const data = isDefinedInConfig(target.entry) ? {} : await readValues(env, entry.path, history.number)
-  return withOldValues(errorsAsWarnings(putWrite(target, data)), data, false)
+  return errorsAsWarnings(putWrite(target, data))
 }
 
 export async function prepareDelete(seen: EntrySnapshot): Promise<Write> {
@@ -291,7 +283,11 @@ export function prepareUndelete(seen: EntrySnapshot): Write {
 }
 
 export function deletionSteps(seen: EntrySnapshot, kind: 'delete' | 'undelete', version: number): Step[] {
-  const run = () => (kind === 'delete' ? remove : undelete)(kvMount(seen.env), { path: seen.entry.path, version })
+  const run = () =>
+    (kind === 'delete' ? remove : undelete)(kvMount(seen.env, revocationCheck(seen)), {
+      path: seen.entry.path,
+      version,
+    })
   return [{ name: 'the entry', run }, ...copySteps(seen, { kind })]
 }
 
@@ -318,7 +314,7 @@ function copySteps({ env, entry, copies }: EntrySnapshot, change: CopyChange): S
 
 function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject, current?: JsonObject): Write {
   const { env, entry, history } = seen
-  const kv = kvMount(env)
+  const kv = kvMount(env, revocationCheck(seen))
   const cas = history?.number ?? 0
   const writes = history?.versions.map(({ number, at }) => ({ version: number, at })) ?? []
   const before = { path: entry.path, version: cas, marks: history?.marks ?? {}, writes, summary: seen.summary }

@@ -31,8 +31,8 @@ export const ENVIRONMENTS = {
   },
   'promotion-held': {
     happened:
-      '`plenum promote` skipped some entries. For example, they would overwrite a value in the target environment, or they refer to something that is missing from that environment',
-    fix: 'pass `--overwrite`, override the field in the target environment, or provide what the plan reports as missing',
+      '`plenum promote` skipped some entries. For example, they would give the target a secret or loopback host of the source, overwrite one of its values, or refer to something that it lacks',
+    fix: "enter the target's own values in a terminal, override the field in the target environment, or provide what the plan reports as missing. `--share-secrets` copies the source's values, and `--overwrite` replaces the target's",
   },
   'promotion-unfinished': {
     happened:

@@ -46,6 +46,11 @@ export const REVOKING = {
       'a revocation is unfinished, or your token is not allowed to check for unfinished revocations. If `plenum.yaml` sets `confined: true`, Plenum cannot change policies, so the Vault administrator must complete each revocation',
     fix: 'ask the Vault administrator to run the script from `plenum revoke`, then run `plenum revoke NAME` again. To cancel the revocation, pass `--lift` (see [existing-vault.md](existing-vault.md#revoke-access))',
   },
+  'value-revoked': {
+    happened:
+      'the command would serve a revoked value again, by writing it, undeleting it, lifting its revocation or undoing an adoption. No flag overrides this',
+    fix: 'replace the value with `plenum set` or `plenum rotate`. If the revocation was a false alarm, run `plenum revoke NAME --accept` first',
+  },
   'revocation-too-early': {
     happened:
       'it is too early to lift the revocation: any stolen credentials or tokens could work again. Nothing was changed',

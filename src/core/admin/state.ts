@@ -16,6 +16,7 @@ import {
   withoutCopies,
   withoutLeftovers,
   withoutReadRole,
+  withoutRevokedRules,
 } from '../../hub/index.ts'
 import { withoutIndexRules } from '../../hub/access/index-rules.ts'
 import { readPolicy, readRole, type VaultClient } from '../../vault/index.ts'
@@ -154,7 +155,7 @@ export async function leaveToAdministrator(
     one.kind === 'policy' && one.action === 'create'
       ? isPolicyOfRole(open.hub, 'read', idOf(one.address))
       : [asItIs, (text: string) => withoutReadRole(open.hub, text)].some((edit) =>
-          isStoredAs(one, edit, withoutIndexRules),
+          isStoredAs(one, edit, (text) => withoutRevokedRules(withoutIndexRules(text))),
         ),
   )
   const needed = changes.filter((one) => !upgrades.includes(one))

@@ -22,8 +22,9 @@ import {
 import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { checkoutId, RevokedValues, withPendingSet } from '../replaced/index.ts'
+import { checkoutId, withPendingSet } from '../replaced/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { requireUnrevoked, revokedFields } from '../store/index.ts'
 import {
   type Changes,
   type Content,
@@ -50,9 +51,18 @@ import { twinsNotChanged } from './twins.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
 import { withCurrentCopies, withStoredCopies } from './stored-copies.ts'
-import { copySteps, finishCopies, firstMarks, outdatedCopies, withFieldNames, type Write, writeSteps } from './write.ts'
+import {
+  copySteps,
+  finishCopies,
+  firstMarks,
+  outdatedCopies,
+  withFieldNames,
+  withStore,
+  type Write,
+  writeSteps,
+} from './write.ts'
 import { inHookForm } from '../../hub/hook-form.ts'
-import { PROJECT } from '../../hub/formats/marks.ts'
+import { isRevokedVersion, PROJECT } from '../../hub/formats/marks.ts'
 import { restartNotes } from './restart-notes.ts'
 import { envVarName } from '../../hub/pages.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
@@ -116,6 +126,11 @@ export async function changeFields(
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
+  const dropsRevoked = await withStore(session, entry, async (kv, seen) => {
+    if ('data' in how) await requireUnrevoked(kv, seen, how.data)
+    if (content?.data === undefined) return isRevokedVersion(seen.marks, seen.version)
+    return (await revokedFields(kv, seen, content.data, assembleData(entry.kind, after))).length > 0
+  })
 
   // If `isOurs` is true, the new version is labelled as written by Plenum, and later commands may overwrite it.
   // `isOurs` must be false in two cases:
@@ -179,7 +194,6 @@ export async function changeFields(
             `the shared copy at ${visible(path)} gets this value too, although your plenum.yaml does not declare it: to stop sharing the entry, run ${plenum('apply')} first`,
         ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
-        ...(await revokedValueNotes(session, entry, after, changed)),
         ...(await twinsNotChanged(session, entry, after, changed)),
         ...restartNotes(session, entry.declared, content === undefined || variable !== undefined ? [] : changed),
         ...staleVariableNotes(session, edits, entry, [...places.keys()]),
@@ -194,7 +208,7 @@ export async function changeFields(
                 `environment ${other} uses the same files, so ${plenum('apply', other)} will make this change there too`,
             )),
       ],
-      undo: undoOf(session, request, how),
+      undo: dropsRevoked ? null : undoOf(session, request, how),
       save: changed.length + outdated.length === 0 && !edits.changesDeclarations ? undefined : save,
       finish: (version) => [
         () => mark(isOurs && changed.length > 0 ? marks(version) : undefined),
@@ -349,20 +363,6 @@ async function completeFields(
 
 function isAsDeclared(open: OpenHub, declared: DeclaredEntry, fields: Values): boolean {
   return [...fields.keys(), ...declared.fields.keys()].every((name) => agrees(open, declared, name, fields.get(name)))
-}
-
-async function revokedValueNotes(
-  session: Session,
-  entry: Entry,
-  after: Values,
-  changed: readonly string[],
-): Promise<string[]> {
-  const revoked = new RevokedValues(session)
-  const notes = []
-  for (const field of changed)
-    if (after.get(field) !== UNREAD && (await revoked.has(entry, after, field)))
-      notes.push(`DANGER: the new value of ${visible(field)} was previously revoked`)
-  return notes
 }
 
 /**

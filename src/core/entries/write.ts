@@ -12,6 +12,7 @@ import { readSecretVersions, type SecretData } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { revocationCheck } from '../replaced/write-check.ts'
 import { authoredMount } from '../runtime/author.ts'
 import { addWritten } from '../runtime/written.ts'
 import {
@@ -83,7 +84,8 @@ export async function withStore<T>(
   const onChange = (path: string): void => {
     if (entry.copies?.includes(path) !== true) addWritten(client, path, entry.project)
   }
-  const kv = authoredMount(session, client, { patchesMarks: true, onChange })
+  const revocations = revocationCheck(session.hub, client, entry.project)
+  const kv = authoredMount(session, client, { patchesMarks: true, onChange, revocations })
   try {
     return await work(kv, kvState(entry.path, entry.stored))
   } catch (error) {

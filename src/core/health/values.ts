@@ -9,7 +9,6 @@ import { lossOf, mayHaveField, readContent, readNames } from '../entries/content
 import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
 import { nameOf } from '../entries/find.ts'
 import { RevokedValues } from '../replaced/index.ts'
-import { isDistinctive } from '../replaced/secrets.ts'
 import { type DotenvCheck, dotenvCheckOf } from '../runtime/ignored-dotenv.ts'
 import { valueFindings } from '../verify/values.ts'
 import type { CheckContext } from './context.ts'
@@ -90,12 +89,7 @@ export async function checkRevokedValues({ session, states, values, readsValues 
       if (entry.declared !== undefined) unread += 1
       return []
     }
-    const fields = fieldsOf(entry, data)
-    const names: string[] = []
-    // A service secret's `user` or `region` is recorded too, and rightly stays the same.
-    for (const field of fields.keys())
-      if ((entry.kind !== 'secret' || isDistinctive(entry, fields, field)) && (await revoked.has(entry, fields, field)))
-        names.push(field)
+    const names = [...new Set((await revoked.fieldsIn(entry, fieldsOf(entry, data))).map(({ field }) => field))]
     if (names.length === 0) return []
     const { declared } = entry
     if (declared !== undefined && isEnvSecret(declared) && declared.rotate === undefined) {

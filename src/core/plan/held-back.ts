@@ -29,7 +29,7 @@ export function heldBack(
     return { kind: 'blocked', blocked: { kind, address, text: samplesText(samples), hint: SAMPLE_HINT } }
   const change = { ...verdict.change, ...(recovery && { recovery }) }
   if (returns.length === 0) return { kind: 'change', change }
-  if (overwrite) return { kind: 'change', change: { ...change, returns } }
+  if (overwrite && !hasRevoked(returns)) return { kind: 'change', change: { ...change, returns } }
   const changedAt = actual?.changedAt ?? 0
   return { kind: 'drift', drift: { kind, address, reason: 'goes-back', version: cas, changedAt, fields, returns } }
 }
@@ -64,12 +64,18 @@ export function revertsText(returns: readonly RevertedField[]): string {
     .map(({ field, reason, version, of, source }) => {
       const revoked = reason === 'revoked' ? 'revoked ' : ''
       const value = version === null ? `a ${reason} value` : `the ${revoked}value of version ${version}`
-      return `${field} would revert to ${value}${of === undefined ? '' : ` of ${idOf(of)}`}${source === undefined ? '' : `, from ${source}`}`
+      return `${field} would revert to ${value}${of === undefined ? '' : ` of ${idOf(of)}`}${source ? `, from ${source}` : ''}`
     })
     .join('; ')
 }
 
+export function hasRevoked(returns: readonly RevertedField[]): boolean {
+  return returns.some(({ reason }) => reason === 'revoked')
+}
+
 export function revertsHint(returns: readonly RevertedField[]): string {
+  if (hasRevoked(returns))
+    return `replace the value at its source. If the revocation was a false alarm, run ${plenum('revoke NAME --accept')}`
   if (returns.some(({ isAfterDeletion }) => isAfterDeletion))
     return `the newest version in Vault is deleted, and may differ from the declared value. Run ${plenum('restore')} to recover that version, or pass --overwrite to write the declared value`
   return returns.every(({ reason }) => reason === 'set')

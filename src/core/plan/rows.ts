@@ -2,7 +2,7 @@
 import { defaultExternalHint, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../hub/index.ts'
 import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { revertsHint, revertsText } from './held-back.ts'
+import { hasRevoked, revertsHint, revertsText } from './held-back.ts'
 import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Plan, Shadow } from './plan.ts'
 import { plural } from '../../base/text/plural.ts'
 
@@ -78,7 +78,7 @@ export function driftRow(drift: Drift, now: number, all: boolean): Row {
   const row = { ...named(drift.address), sign: '!', tone: 'warn', note } as const
   const { reason, path, returns = [], held } = drift
   if (reason === 'removal') return { ...row, text: visible(held?.text ?? ''), note: '', hint: held?.hint ?? '' }
-  if (reason === 'goes-back')
+  if (reason === 'goes-back' || hasRevoked(returns))
     return { ...row, text: visible(revertsText(returns)), note: '', hint: revertsHint(returns) }
   return {
     ...row,

@@ -37,6 +37,8 @@ export async function executePlan(
     await withdrawAnyId(hub.hub, { ...options, target: hub.target })
     await recordLostHistories(hub, plan, options)
     const revoked = new RevokedValues({ hub: hub.hub, client })
+    // A recovery undeletes a version only to read the fields that were not revoked.
+    const unchecked = authoredMount(hub, client, { revocations: undefined })
     const { results } = await applyPlan(plan, {
       client,
       hub: hub.hub,
@@ -50,7 +52,7 @@ export async function executePlan(
       },
       concurrency: client.pace,
       random: randomBytes,
-      recover: (entry, recovery) => recoverValues(authoredMount(hub, client), revoked, entry, recovery),
+      recover: (entry, recovery) => recoverValues(unchecked, revoked, entry, recovery),
       prompt: observer.person?.askSecret,
       onSuspectValue: (entry, problem) => warnOfValue(observer, entry, problem),
       onProgress,

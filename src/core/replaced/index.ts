@@ -6,15 +6,15 @@
  *   RevokedValues  keyed digests of revoked secrets, which remain after the versions are gone
  *   pending-set    marks fields changed by `plenum set` until the change reaches other checkouts
  *
- * This module does not block writes itself. The plan, `promote` and `sync` treat its findings as drift or as a
- * conflict.
+ * The plan, `promote` and `sync` treat these findings as drift or as a conflict. `core/store` refuses a revoked value
+ * through `write-check.ts`.
  */
 export { PENDING_SET } from '../../hub/formats/marks.ts'
 export { checkoutId, settledSet, withPendingSet } from './pending-set.ts'
 export { readPredecessors } from './predecessors.ts'
 export { readReturns } from './read.ts'
 export {
-  fieldAddress,
+  forgetRevoked,
   mergeRevokedRecords,
   readRevokedRecords,
   recordDeleted,
@@ -24,4 +24,4 @@ export {
   RevokedValues,
 } from './revoked.ts'
 export { secretsFromSamples } from './samples.ts'
-export { type Fields } from './secrets.ts'
+export { fieldAddress, type Fields } from './secrets.ts'

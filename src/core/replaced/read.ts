@@ -43,7 +43,7 @@ export async function readReturns(
     const isRevocable = version > 0 && reading.hasPassword !== true && revocableFields(entry, after).includes(field)
     if (value === undefined || !(isSecret || isRevocable)) continue
     for (const values of reading.revoked) {
-      if (await values.has(entry, after, field)) revoked.add(field)
+      if ((await values.fieldsIn(entry, after)).some((one) => one.field === field)) revoked.add(field)
       else if (present !== undefined && (await values.wasLeftBehind(entry, formerId, after, field)))
         leftBehind.add(field)
     }

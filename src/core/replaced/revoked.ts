@@ -20,10 +20,19 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { fingerprint, type Json, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { type Hub, PROJECT, projectNamed, REVOKED_KINDS, revokedFolder, revokedPath } from '../../hub/index.ts'
 import { listSecrets, readSecret, undeleteSecretVersion, type VaultClient, writeSecret } from '../../vault/index.ts'
+import type { RevokedField } from '../../vault/kv-mount.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { readVersionsBefore } from './history.ts'
-import { type EntryName, type Fields, isDistinctive, isSecretValue, revocableFields } from './secrets.ts'
+import {
+  type EntryName,
+  fieldAddress,
+  type Fields,
+  isBarred,
+  isDistinctive,
+  isSecretValue,
+  revocableFields,
+} from './secrets.ts'
 import { type CreatedEntry, type Predecessor, readReplacedSecrets, successorFinder } from './predecessors.ts'
 import { locateInHub, owningFolder } from '../apply/locate.ts'
 import { ignoring } from '../../vault/errors.ts'
@@ -52,8 +61,6 @@ type Versioned = EntryName & {
   /** Set if only this field was revoked. */
   readonly field?: string
 }
-
-export const fieldAddress = ({ kind, id }: EntryName, field: string): string => `${kind}:${id}#${field}`
 
 interface Vault {
   readonly hub: Hub
@@ -96,19 +103,49 @@ export class RevokedValues {
    * @throws {CommandError | VaultError}
    */
   async has(entry: EntryName, fields: Fields, field: string): Promise<boolean> {
-    const value = fields.get(field)
-    if (value === undefined) return false
-    const { paths, isComplete } = await (this.#listed ??= this.#list())
-    const own = revokedPath(this.#vault.hub, entry)
-    const address = `${entry.kind}:${entry.id}`
-    for (const path of isComplete ? paths : new Set([own, ...paths])) {
+    return (await this.#matches(entry, fields, field)).length > 0
+  }
+
+  /** Returns each revocation that bars a field's value. @throws {CommandError | VaultError} */
+  async fieldsIn(entry: EntryName, fields: Fields): Promise<RevokedField[]> {
+    const found: RevokedField[] = []
+    for (const field of revocableFields(entry, fields)) {
+      const matches = await this.#matches(entry, fields, field)
+      found.push(...matches.filter(({ of }) => isBarred(entry, fields, field, of)))
+    }
+    return found
+  }
+
+  /** Returns whether this token can read any revoked value to compare the entry with. */
+  async mayConcern(entry: EntryName): Promise<boolean> {
+    for (const path of await this.#pathsFor(entry)) {
       const index = await this.#read(path)
-      if (index === 'hidden' && path === own && isSecretValue(entry, fields, field)) this.unchecked.add(address)
-      const had = typeof index === 'object' ? index.entries.get(digestOf(value, index.key)) : undefined
-      const isOwn = had?.includes(address) === true || had?.includes(fieldAddress(entry, field)) === true
-      if (isOwn || (had !== undefined && isDistinctive(entry, fields, field))) return true
+      if (typeof index === 'object' && index.entries.size > 0) return true
     }
     return false
+  }
+
+  async #matches(entry: EntryName, fields: Fields, field: string): Promise<RevokedField[]> {
+    const value = fields.get(field)
+    if (value === undefined) return []
+    const own = revokedPath(this.#vault.hub, entry)
+    const address = `${entry.kind}:${entry.id}`
+    const matches: RevokedField[] = []
+    for (const path of await this.#pathsFor(entry)) {
+      const index = await this.#read(path)
+      if (index === 'hidden' && path === own && isSecretValue(entry, fields, field)) this.unchecked.add(address)
+      if (typeof index !== 'object') continue
+      const digest = digestOf(value, index.key)
+      for (const of of index.entries.get(digest) ?? [])
+        if (of === address || of === fieldAddress(entry, field) || isDistinctive(entry, fields, field))
+          matches.push({ field, of, digest })
+    }
+    return matches
+  }
+
+  async #pathsFor(entry: EntryName): Promise<Iterable<string>> {
+    const { paths, isComplete } = await (this.#listed ??= this.#list())
+    return isComplete ? paths : new Set([revokedPath(this.#vault.hub, entry), ...paths])
   }
 
   /** Returns whether it is certain that no value was ever revoked. @throws {CommandError | VaultError} */
@@ -237,12 +274,16 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
     while (numbers.has(unread)) unread -= 1
     if (part === 'entries' && unread > 0)
       append(byRecord, revokedPath(hub, entry), [`${entry.kind}:${entry.id}`, deletedVersion(entry, unread)])
-    for (const { fields } of readable)
-      for (const [field, value] of fields)
-        if (
+    for (const { fields } of readable) {
+      // If no field of a named secret stands out, each one counts, as if it had been revoked by itself.
+      const isPlain = entry.kind === 'secret' && ![...fields.keys()].some((one) => isDistinctive(entry, fields, one))
+      for (const [field, value] of fields) {
+        const isRevoked =
           entry.isNamed === true ? revocableFields(entry, fields).includes(field) : isSecretValue(entry, fields, field)
-        )
-          append(byRecord, revokedPath(hub, entry), [`${entry.kind}:${entry.id}`, value])
+        const address = entry.isNamed === true && isPlain ? fieldAddress(entry, field) : `${entry.kind}:${entry.id}`
+        if (isRevoked) append(byRecord, revokedPath(hub, entry), [address, value])
+      }
+    }
   })
   await writeDigests(vault, byRecord, part)
 }
@@ -308,6 +349,29 @@ export async function mergeRevokedRecords(vault: Vault, records: RevokedRecords)
     await writeSecret(client, hub.vault.mount, path, data, version, signal)
   }
   return left
+}
+
+/** Allows the values with these digests again, where they were revoked under one of the addresses. */
+export async function forgetRevoked(
+  vault: Vault,
+  addresses: readonly string[],
+  digests: ReadonlySet<string>,
+): Promise<void> {
+  const { hub, client, signal } = vault
+  for (const path of (await readRevokedRecords(vault)).reveal().keys()) {
+    const { version, record } = await readRecord(vault, path, true)
+    if (record === undefined || !addresses.some((one) => one in record.entries)) continue
+    const entries = Object.entries(record.entries)
+      .map(([of, all]) => [of, addresses.includes(of) ? all.filter((one) => !digests.has(one)) : all] as const)
+      .filter(([, left]) => left.length > 0)
+    const data = sensitive({
+      ...leftBehindIn(record),
+      format: 1,
+      key: record.key,
+      entries: Object.fromEntries(entries),
+    })
+    await writeSecret(client, hub.vault.mount, path, data, version, signal)
+  }
 }
 
 function leftBehindIn(record: RevokedRecord | undefined): { replaced?: RevokedRecord['entries'] } {

@@ -2,8 +2,10 @@
 import { isSecretField, isSensitiveName, parseJsonText } from '../../airflow/index.ts'
 import { classifyName, isSecretHost } from '../../airflow/detect/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
-import { type DeclaredEntry, splitFieldPath, textOf } from '../../hub/index.ts'
+import { splitFieldPath } from '../../hub/field-path.ts'
+import type { DeclaredEntry } from '../../hub/hub.ts'
 import { LOGIN_SETTINGS } from '../../hub/rotation-admins.ts'
+import { textOf } from '../../hub/stored-fields.ts'
 
 export interface EntryName extends Pick<DeclaredEntry, 'kind' | 'id'> {
   readonly project?: string | undefined
@@ -52,6 +54,15 @@ export function isDistinctive(entry: EntryName, fields: Fields, field: string): 
   const value = fields.get(field)
   if (value === undefined || !isSecretValue(entry, fields, field)) return false
   return entry.kind !== 'secret' || classify(entry, field, value) !== 'configuration'
+}
+
+export const fieldAddress = ({ kind, id }: EntryName, field: string): string => `${kind}:${id}#${field}`
+
+/** Returns whether a field must not have a value that was revoked under the name `of`. The web UI uses this too. */
+export function isBarred(entry: EntryName, fields: Fields, field: string, of: string): boolean {
+  if (of === fieldAddress(entry, field) || isDistinctive(entry, fields, field)) return true
+  // A service secret's `user` or `region` is recorded too, and rightly stays the same.
+  return entry.kind !== 'secret' && of === `${entry.kind}:${entry.id}` && revocableFields(entry, fields).includes(field)
 }
 
 function classify({ kind, id }: EntryName, field: string, value: Sensitive<Json>): string {

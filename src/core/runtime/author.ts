@@ -10,13 +10,14 @@ import { lookupSelf, type TokenInfo, type VaultClient, VaultError } from '../../
 import type { KvMount } from '../../vault/kv-mount.ts'
 import { kvMount, type KvMountOptions, type Recording } from '../../vault/kv2-mount.ts'
 import { locate, entryFoldersOf } from '../apply/locate.ts'
+import { revocationCheck } from '../replaced/write-check.ts'
 import { holderOf } from './identity.ts'
 import type { OpenHub } from './open-hub.ts'
 import { addWritten } from './written.ts'
 
 const tokens = new WeakMap<VaultClient, Promise<TokenInfo | undefined>>()
 
-/** Returns the hub's KV mount, set up so that every write also records its author. */
+/** Returns the hub's KV mount, set up so that every write refuses revoked values and records its author. */
 export function authoredMount(hub: OpenHub, client: VaultClient, options: KvMountOptions = {}): KvMount {
   return kvMount(client, hub.hub.vault.mount, { ...recordingOf(hub, client), ...options })
 }
@@ -27,6 +28,7 @@ export function recordingOf(hub: OpenHub, client: VaultClient): Recording {
     author: authorOf(hub, client),
     isConnection: (path) => locate(places, path)?.kind === 'connection',
     onChange: (path) => addWritten(client, path),
+    revocations: revocationCheck(hub.hub, client),
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Copies the history of an entry: its readable versions and the settings `max_versions`, `cas_required` and
- * `delete_version_after`. Deleted and destroyed versions cannot be read, so they are skipped. Anything else that could
- * not be copied is reported in `loss`.
+ * `delete_version_after`. Deleted, destroyed and revoked versions are skipped. Anything else that could not be copied
+ * is reported in `loss`.
  *
  * Invariant: the settings are written first, because Vault applies them when a version is written.
  *
@@ -14,6 +14,7 @@ import { type CustomMetadata, HISTORY_OPEN, TIMER_DUE } from '../../hub/formats/
 import type { KvMount, KvState, KvVersion, SecretData } from '../../vault/kv-mount.ts'
 import type { SecretSettings } from '../../vault/kv2-settings.ts'
 import { changedFields } from './changed-fields.ts'
+import { requireUnrevoked, withoutRevokedVersions } from './revoked.ts'
 import { requireUnchanged, resending, writeMarks, writeVersion } from './versions.ts'
 
 /**
@@ -96,7 +97,7 @@ export async function readHistory(
     const { data } = await kv.readValue(newest.path, version)
     if (data !== undefined) older.push({ ...newest, version, data })
   }
-  const all = [...older, newest]
+  const all = await withoutRevokedVersions(kv, state, [...older, newest])
   const origins = all.map(({ version }) => originOf(state, version))
   const numbers = all.map(({ version }) => version)
   return { versions: all.map(({ data }) => data), numbers, origins, settings, isUntimed, mountKeeps: versions.length }
@@ -134,6 +135,8 @@ export async function writeHistory(
 ): Promise<{ readonly written: KvVersion; readonly loss: string | undefined }> {
   const { versions, done = 0, openingMarks, onDenied, onWritten } = history
   const before = await requireUnchanged(kv, seen)
+  // A refusal halfway would leave an old value as the newest version.
+  for (const data of versions.slice(done)) await requireUnrevoked(kv, before, data)
   const first = await writeSettings(kv, before, { ...history, settings: settingsBeforeVersions(history) })
   const settings = { ...first, ...history.settings }
   const isTimerDue = settings.deleteVersionAfter !== first.deleteVersionAfter

@@ -9,6 +9,7 @@ export { changedFields } from './changed-fields.ts'
 export { type CopyChange, copyUpdate, labelEmptyCopy, syncCopies } from './copies.ts'
 export * from './history.ts'
 export { relocate } from './relocate.ts'
+export { requireUnrevoked, revokedFields, withoutRevokedVersions } from './revoked.ts'
 export {
   recordsPatch,
   remove,

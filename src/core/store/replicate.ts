@@ -57,11 +57,13 @@ export async function replicate(kv: ReplicaMount, original: Original): Promise<b
     await kv.putSettings(path, { ...settings, ...timer, ...room })
     written = await writeMarks(kv, written, () => ({ [HISTORY_OPEN]: `restore 0 ${original.version}` }))
   }
+  // The replica serves what the original serves, and its history includes the revoked versions.
+  const unchecked = { ...kv, revocations: undefined }
   for (let version = present.version + 1; version <= original.version; version += 1) {
     const data = values.get(version)
     const fields = data && changedFields(values.get(version - 1), data)
     const origin = originOf(original, version)
-    written = await writeVersion(kv, written, { kind: 'put', data: data ?? FILLER, fields, origin })
+    written = await writeVersion(unchecked, written, { kind: 'put', data: data ?? FILLER, fields, origin })
   }
   const unreadable = (await kv.readState(path)).versions.filter((version) => !values.has(version))
   if (unreadable.length > 0) await kv.destroyVersions(path, unreadable)

@@ -20,9 +20,10 @@ import {
   withRecordsOf,
 } from '../../hub/formats/change-records.ts'
 import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
-import { type CustomMetadata, isChangeRecord, isCopy } from '../../hub/formats/marks.ts'
+import { type CustomMetadata, isChangeRecord, isCopy, isRevokedVersion } from '../../hub/formats/marks.ts'
 import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
 import { MAX_ATTEMPTS } from '../../vault/lost-response.ts'
+import { readUnlessDenied, requireUnrevoked } from './revoked.ts'
 
 /**
  * A write to an entry's data. `patch` is a JSON merge patch, which does not need permission to read the other fields.
@@ -49,6 +50,7 @@ type Seen = Omit<KvVersion, 'isLive'> &
 export async function writeVersion(kv: KvMount, seen: Seen, change: DataChange): Promise<KvVersion> {
   const { path, version: cas, marks, unsaved } = seen
   const { kind, data, fields, origin } = change
+  await requireUnrevoked(kv, seen, data)
   const author = await kv.author?.()
   const written = await (kind === 'put' ? writeChecked(kv, path, data, cas) : kv.patchData(path, data, cas))
   if (written === undefined) throw kv.conflict(path)
@@ -188,11 +190,23 @@ export async function removeVersions(kv: KvMount, path: string, versions: readon
 }
 
 /** Undoes the soft delete of `version`, which defaults to the version in `seen`. */
-export function undelete(kv: KvMount, seen: Expected, version: number = seen.version): Promise<void> {
-  return resending(kv, async (isRetry) => {
-    await requireUnchanged(kv, isRetry ? { path: seen.path, version: seen.version } : seen)
-    await kv.undeleteVersion(seen.path, version)
+export async function undelete(kv: KvMount, seen: Expected, version: number = seen.version): Promise<void> {
+  const { path } = seen
+  const { revocations } = kv
+  const find = await resending(kv, async (isRetry) => {
+    const now = await requireUnchanged(kv, isRetry ? { path, version: seen.version } : seen)
+    if (revocations !== undefined && isRevokedVersion(now.marks, version)) throw revocations.refusal(path, [])
+    const finder = version === now.version ? await revocations?.finderFor(now) : undefined
+    await kv.undeleteVersion(path, version)
+    return finder
   })
+  if (revocations === undefined || find === undefined) return
+  // A version that was written after the revocation may have kept the value. Only now can it be read.
+  const data = await readUnlessDenied(kv, path)
+  const fields = data === undefined ? [] : await find(data)
+  if (fields.length === 0) return
+  await remove(kv, { path, version })
+  throw revocations.refusal(path, fields)
 }
 
 /**

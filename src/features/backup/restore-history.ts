@@ -7,7 +7,15 @@
  * - An existing entry keeps its custom metadata, so apply, import and sync treat the restored value as a manual edit
  *   and do not overwrite it.
  */
-import { expiryWarning, inheritedSettings, saveRecords, syncCopies, writeHistory } from '../../core/store/index.ts'
+import {
+  expiryWarning,
+  inheritedSettings,
+  requireUnrevoked,
+  saveRecords,
+  syncCopies,
+  withoutRevokedVersions,
+  writeHistory,
+} from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
 import { copiedMarks, TIMER_DUE, versionMap } from '../../hub/index.ts'
@@ -27,6 +35,7 @@ import { beginEntryRestore, planEntryRestore } from './begin-restore.ts'
 import type { Fetched } from './find.ts'
 import type { Replaced, RestoreRun } from './restore-options.ts'
 import { originOf } from '../../hub/formats/change-records.ts'
+import { isRevokedVersion } from '../../hub/formats/marks.ts'
 import { withScratch } from './scratch.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { versionsToWrite } from './model/history.ts'
@@ -67,7 +76,11 @@ async function restore(session: Session, fetched: Fetched, id: string, options: 
   const entry = (await entryNamed(session, `${old.kind}:${old.id}`)) ?? { ...old, stored: undefined }
   await requireChangeable(session, entry)
   const present = await digestedVersions(session, entry, key)
-  const wanted = versionsToWrite(saved, isLive(entry.stored) ? present : [...present, { digest: undefined }])
+  const allowed = await withStore(session, entry, async (kv, seen) => {
+    for (const { data } of saved.slice(-1)) await requireUnrevoked(kv, seen, data)
+    return withoutRevokedVersions(kv, seen, saved)
+  })
+  const wanted = versionsToWrite(allowed, isLive(entry.stored) ? present : [...present, { digest: undefined }])
   const plan = () => planEntryRestore(session, fetched.backup, { restored: old, inBackup }, options)
   const begin = async () => beginEntryRestore(session, await plan())
   const preview = async (steps: readonly string[]): Promise<Replaced> => {
@@ -177,7 +190,7 @@ function notesOn(session: Session, entry: Entry, old: Entry, saved: readonly Ver
   const notes = deleted.map(({ version }) => `skipped version ${version}, which is marked as deleted in the backup`)
   if (entry.declared?.external !== true)
     notes.push(`no files were changed: run ${plenum('plan')} to see whether the entry still matches plenum.yaml`)
-  if (isLive(entry.stored))
+  if (isLive(entry.stored) && !isRevokedVersion(entry.stored?.customMetadata, versionOf(entry)))
     notes.push(`to undo this, run ${plenum(`restore ${nameOf(session, entry)} ${versionOf(entry)}`)}`)
   return notes
 }

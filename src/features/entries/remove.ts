@@ -18,6 +18,7 @@ import {
   requireNotExcluded,
   writtenPlaces,
 } from '../../core/entries/declarations.ts'
+import { isRevokedVersion } from '../../hub/formats/marks.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
@@ -94,7 +95,10 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
         ...twinsNotRemoved(session, entry),
         ...forOtherEnvironments(session, edits, elsewhere),
       ],
-      undo: stored === undefined ? null : commandLine(`restore ${nameOf(session, entry)} ${versionOf(entry)}`),
+      undo:
+        stored === undefined || isRevokedVersion(stored.customMetadata, versionOf(entry))
+          ? null
+          : commandLine(`restore ${nameOf(session, entry)} ${versionOf(entry)}`),
       save() {
         deleteSavedDeclaration(session, declared)
         for (const place of places) saveDeclaration(session, entry, place.before, place)

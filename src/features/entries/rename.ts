@@ -13,6 +13,7 @@ import {
   remove,
   removeVersions,
   requireUnchanged,
+  requireUnrevoked,
   saveRecords,
   writeHistory,
   writeMarks,
@@ -93,6 +94,7 @@ export function renameEntry(
       readHistory(kv, { path: found.path, version: versionOf(found), data }),
     )
     const { target, present, newer } = await targetOf(session, found, newName, history)
+    await withStore(session, target, (kv, seen) => requireUnrevoked(kv, seen, data))
     if ((found.declared ?? target.declared)?.rotate !== undefined)
       await (await import('../../core/rotation/journal.ts')).Journal.requireFinished(session, found)
     const declared = renamed(target, found.id).copies ?? []

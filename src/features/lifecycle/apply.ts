@@ -42,7 +42,7 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
   if (claim !== undefined && usesLocalVault(open))
     throw usageError(
       `--claim does not apply to ${usesService(open) ? 'the OpenBao service' : 'an embedded environment'}, because each name has its own store`,
-      `to rename one, declare both names, run \`plenum promote --from OLD --to ${open.environment}\`, then remove the old name`,
+      `to rename one, declare both names, run \`plenum promote --from OLD --to ${open.environment} --exact\`, then remove the old name`,
     )
   const observer = withOneExpiryWarning(options.observer)
   const resolved = resolvedOf(open, project)

@@ -6,7 +6,6 @@
  * Invariant: the metadata shows the promotion as in progress until every version has been verified, so a second run can
  * finish an interrupted promotion.
  */
-import { authoredMount } from '../../core/runtime/author.ts'
 import {
   changedFields,
   inheritedSettings,
@@ -34,10 +33,9 @@ import { plenum } from '../../base/findings/command-line.ts'
  * version.
  * @throws {CommandError | VaultError}
  */
-export async function copyEntry(planned: PlannedEntry, from: string, to: Side): Promise<void> {
+export async function copyEntry(kv: KvMount, planned: PlannedEntry, from: string, to: Side): Promise<void> {
   const { source, target } = planned
-  const { hub, client } = to
-  const kv = authoredMount(to, client)
+  const { hub } = to
   const { unsaved } = await writeDue(kv, planned, from, to)
   const left = await syncCopies(kv, hub.name, await withStoredCopies(to, target))
   if (left.length > 0)

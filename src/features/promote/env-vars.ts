@@ -12,7 +12,7 @@ import { envVarNamed, type NamedEnvVar, servedFromError } from '../../core/entri
 import { firstMarks, withFieldNames, writeSteps } from '../../core/entries/write.ts'
 import { assembleData, type DeclaredEntry, fieldsOf } from '../../hub/index.ts'
 import { readSecret } from '../../vault/index.ts'
-import { idle, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
+import { heldReason, idle, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
 import { newestData, pathIn, requireSeen, type Side } from './side.ts'
 import { reusedFields } from './target-values.ts'
 
@@ -42,20 +42,29 @@ export async function planEnvVars(
 async function planFields(
   declared: DeclaredEntry,
   variables: readonly NamedEnvVar[],
-  { from, to, overwrite, revoked, answers }: PromotionContext,
+  context: PromotionContext,
 ): Promise<PlannedEntry[]> {
+  const { from, to, overwrite, revoked, answers } = context
   for (const side of [from, to]) await requireSeen(side, ({ kind, id }) => kind === 'secret' && id === declared.id)
   const target = to.entries.get(declared.path) ?? declaredEntry(declared, undefined)
   const source = from.entries.get(pathIn(from, to, declared))
   const [given, present] = await Promise.all([valuesOf(from, source), valuesOf(to, target)])
+  const entered = answers.get(target.path) ?? new Map()
+  const reused = reusedFields(target, { source: given, present, after: withChanges(given, entered) })
   const decide = async (field: string): Promise<Decision> => {
     if (!given.has(field)) return { action: 'blocked', reason: `no value in ${from.environment}` }
     if (isSame(given.get(field), present.get(field))) return { action: 'unchanged', reason: null }
     for (const list of revoked)
-      if (await list.has(target, given, field)) return { action: 'blocked', reason: 'its value was revoked' }
-    if (!present.has(field)) return { action: 'create', reason: null }
-    if (overwrite) return { action: 'update', reason: null }
-    return { action: 'conflict', reason: `${to.environment} has a different value` }
+      if ((await list.fieldsIn(target, given)).some((one) => one.field === field))
+        return { action: 'blocked', reason: 'its value was revoked' }
+    if (present.has(field) && !overwrite)
+      return { action: 'conflict', reason: `${to.environment} has a different value` }
+    const held = heldReason(
+      reused.filter((one) => one.field === field),
+      context,
+    )
+    if (held !== undefined) return { action: 'held', reason: held }
+    return { action: present.has(field) ? 'update' : 'create', reason: null }
   }
   const decided = []
   for (const one of variables) decided.push({ ...one, ...(await decide(one.field)) })
@@ -66,7 +75,6 @@ async function planFields(
   })
   if (written.length === 0) return others
   const copied = new Map(written.map(({ field }) => [field, given.get(field)]))
-  const entered = answers.get(target.path) ?? new Map()
   const after = withChanges(withChanges(present, copied), entered)
   const version = source ? versionOf(source) : 0
   const step = {
@@ -76,7 +84,7 @@ async function planFields(
     entered: [...entered.keys()],
   }
   const due = [{ version, data: assembleData('secret', after) }]
-  return [{ step, source, target, due, reused: reusedFields(target, { source: given, present, after }) }, ...others]
+  return [{ step, source, target, due, reused: reused.filter(({ field }) => copied.has(field)) }, ...others]
 }
 
 async function valuesOf(side: Side, entry: Entry | undefined): Promise<Values> {

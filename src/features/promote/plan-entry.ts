@@ -10,7 +10,7 @@ import { kvState } from '../../vault/kv2-mount.ts'
 import { isEnvSecret } from '../../hub/env-secret.ts'
 import { COMMAND_SOURCE, SOURCE } from '../../hub/formats/marks.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
-import { type RevertedField, revertsText, samplesText } from '../../core/plan/index.ts'
+import { hasRevoked, type RevertedField, revertsText, samplesText } from '../../core/plan/index.ts'
 import type { RevokedValues } from '../../core/replaced/index.ts'
 import { checkVersions } from './returns.ts'
 import { dueVersions, type Version } from './versions-to-copy.ts'
@@ -31,11 +31,12 @@ export interface PromotionStep {
   /**
    * `mark`: only the entry's metadata and shared copies need updating.
    * `conflict`: someone set the value directly in the target.
+   * `held`: the target would get the source's secret or loopback host.
    * `blocked`: a manual fix is needed first.
    * `skip`: the entry is not meant to be promoted.
    */
-  readonly action: 'create' | 'update' | 'mark' | 'unchanged' | 'conflict' | 'blocked' | 'skip'
-  /** Why the entry is blocked, skipped or in conflict. */
+  readonly action: 'create' | 'update' | 'mark' | 'unchanged' | 'conflict' | 'held' | 'blocked' | 'skip'
+  /** Why the entry is held back, blocked, skipped or in conflict. */
   readonly reason: string | null
   /** The latest version in the target, or 0 if there is none. */
   readonly follows: number
@@ -59,7 +60,7 @@ export interface PromotionStep {
   readonly entered?: readonly string[]
   /** The fields that keep the target's value, because it was entered during an earlier promotion. */
   readonly kept?: readonly string[]
-  /** The fields that would revert to an earlier value. This is a conflict unless `--overwrite` is passed. */
+  /** The fields that would revert to an earlier value. `--overwrite` allows that, unless the value was revoked. */
   readonly returns?: readonly RevertedField[]
 }
 
@@ -85,6 +86,8 @@ export interface PromotionContext {
   readonly renames: ReadonlyMap<string, string>
   readonly newest: boolean
   readonly overwrite: boolean
+  /** Whether the target may get the source's secrets and loopback hosts. */
+  readonly shares: boolean
   readonly revoked: readonly RevokedValues[]
   /** The entries that have already been planned, by path. */
   readonly planned: ReadonlyMap<string, PlannedEntry>
@@ -112,6 +115,11 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
   const rename = promoting.renames.get(addressOfEntry(target))
   if (rename !== undefined) return idle(target, 'blocked', `its rename is unfinished: run \`${rename}\` first`)
+  for (const field of target.declared?.fields.values() ?? []) {
+    const other = field.kind === 'vault' ? promoting.planned.get(field.path) : undefined
+    if (other?.step.action === 'held' && !isLive(other.target.stored))
+      return idle(target, 'held', `gets a value from ${other.target.id}, which is held back`)
+  }
   const carried = stays === undefined ? source : undefined
   const interrupted = carried && interruptedHistory(carried.stored?.customMetadata ?? {}, versionOf(carried))
   if (interrupted !== undefined)
@@ -183,6 +191,14 @@ export function idle(target: Entry, action: PromotionStep['action'], reason: str
   return { step, source: undefined, target, due: [] }
 }
 
+/** Returns why these fields keep an entry from being promoted, if they do. */
+export function heldReason(reused: readonly ReusedField[], { from, shares }: PromotionContext): string | undefined {
+  const names = reused.flatMap(({ field, isSecret, isLoopback }) =>
+    isSecret ? field : isLoopback ? `${field} (loopback)` : [],
+  )
+  return shares || names.length === 0 ? undefined : `would get ${from.environment}'s ${names.join(', ')}`
+}
+
 const REPLACE_HINT = "name the entry and pass --overwrite to copy the source's values"
 
 async function planWrite(source: Entry | undefined, target: Entry, promoting: PromotionContext): Promise<PlannedEntry> {
@@ -193,7 +209,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   const record = recordAfterRenames(kvState(target.path, target.stored), inSource, from.environment)
   // Read only the source versions that might be written. After an interrupted promotion, also read the versions that
   // were already promoted, because they show where that promotion stopped.
-  const after = follows === 0 ? 0 : (record?.source ?? Number.POSITIVE_INFINITY)
+  const after = follows === 0 ? 0 : record?.isOpen === true ? record.source : Number.POSITIVE_INFINITY
   const listed = (source?.stored?.versions ?? []).filter(
     ({ version }, index, all) => index === all.length - 1 || (version > after && (!newest || record?.isOpen === true)),
   )
@@ -226,8 +242,16 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   const current = await recordAfterEdits(to, target, { record, present, kept })
   const found = dueVersions(versions, { version: follows, data: present, record: current })
   const version = record?.isOpen === true && !found.isOwn ? record.target : follows
-  // An older version may have the source's host or secret in a field that the user was not asked about.
-  const checked = await checkVersions(newest || values.size > 0 ? found.due.slice(-1) : found.due, {
+  const flat = (data: SecretData | undefined): Values => (data === undefined ? new Map() : fieldsOf(target, data))
+  const reusedIn = (one: Version): ReusedField[] =>
+    reusedFields(target, {
+      source: flat(read.find((old) => old.version === one.version)?.data),
+      present: flat(present),
+      after: flat(one.data),
+    })
+  // An older version may have the source's host or secret in a field that the latest one lacks.
+  const isLatestOnly = newest || values.size > 0 || found.due.some((one) => heldReason(reusedIn(one), promoting))
+  const checked = await checkVersions(isLatestOnly ? found.due.slice(-1) : found.due, {
     ...promoting,
     target,
     version,
@@ -244,9 +268,10 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
       (!found.isOwn && canonicalJson(wanted) !== canonicalJson(marks))
     return { step: { ...step, action: isDue ? 'mark' : 'unchanged' }, source, target, due }
   }
-  const flat = (data: SecretData | undefined): Values => (data === undefined ? new Map() : fieldsOf(target, data))
   const fields = present === undefined ? [] : [...differences(flat(present), flat(last.data)).keys()].sort()
   if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
+  if (hasRevoked(returns))
+    return { step: { ...step, action: 'blocked', reason: revertsText(returns), returns }, source, target, due: [] }
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
     const reason =
       present === undefined
@@ -256,15 +281,13 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   }
   if (returns.length > 0 && !overwrite)
     return { step: { ...step, action: 'conflict', reason: revertsText(returns), returns }, source, target, due: [] }
-  const reused = reusedFields(target, {
-    source: flat(read.at(-1)?.data),
-    present: flat(present),
-    after: flat(last.data),
-  })
+  const reused = reusedIn(last)
   if (lost.length > 0) {
     const reason = `${to.environment} lacks the entered ${lost.join(', ')}: promote in a terminal, or ${REPLACE_HINT}`
     return { ...idle(target, 'blocked', reason), reused }
   }
+  const held = heldReason(reused, promoting)
+  if (held !== undefined) return idle(target, 'held', held)
   const hasHistory = (source?.stored?.versions.filter((one) => stateOf(one) === 'kept').length ?? 0) > 1
   const written = {
     versions: source === undefined ? [] : due.map(({ version }) => version),

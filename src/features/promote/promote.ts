@@ -23,6 +23,7 @@ import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { parseName } from '../../core/entries/find.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
+import { authoredMount } from '../../core/runtime/author.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import { expiryWarning } from '../../core/store/index.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
@@ -36,7 +37,7 @@ import { copyEnvVars, namedVariable, planEnvVars } from './env-vars.ts'
 import { warnOfPeopleLeftBehind } from './left-behind.ts'
 import { pendingRenames } from './pending-renames.ts'
 import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
-import { askTargetValues, type TargetPrompts, warnOfReused } from './reused-values.ts'
+import { askTargetValues, type TargetPrompts } from './reused-values.ts'
 import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -48,7 +49,9 @@ export interface PromoteOptions extends SideOptions {
   readonly skipsHidden?: boolean | undefined
   /** Copies only the latest version of each entry. Default false. */
   readonly newest?: boolean | undefined
-  /** Treats overridden fields like any other, to move an environment to another Vault. Asks for no values. Default false. */
+  /** Gives the target the source's secrets and loopback hosts, instead of holding those entries back. Default false. */
+  readonly shareSecrets?: boolean | undefined
+  /** Like `shareSecrets`, and also for overridden fields, to move an environment. Asks for no values. Default false. */
   readonly exact?: boolean | undefined
   /**
    * Also overwrites values that were set directly in the target. Values that were entered during a promotion are
@@ -120,11 +123,16 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
   )
   const settings = await planSetUp(to)
-  let planned = await planEntries({ entries, variables }, from, to, options, new Map())
-  if (prompts !== undefined && !dryRun && !exact) {
-    const answers = await askTargetValues(planned, prompts, to.observer)
+  const shares = exact || options.shareSecrets === true || isDevelopment(to.environment)
+  const planWith = (choices: Pick<PromotionContext, 'shares' | 'answers'>): Promise<PlannedEntry[]> =>
+    planEntries({ entries, variables }, from, to, options, choices)
+  const asks = prompts !== undefined && !dryRun && !exact
+  // The questions are about what the target would get if nothing were held back.
+  let planned = await planWith({ shares: shares || asks, answers: new Map() })
+  if (asks) {
+    const answers = await askTargetValues(planned, { ...prompts, shares }, to.observer)
     // Plan all entries again, because others may refer to an entered value.
-    if (answers.size > 0) planned = await planEntries({ entries, variables }, from, to, options, answers)
+    if (answers.size > 0 || !shares) planned = await planWith({ shares, answers })
   }
   const plan: PromotionPlan = {
     formatVersion: 1,
@@ -147,7 +155,6 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
         'merge the branch that declares the entry before the next apply',
       )
   }
-  if (!isDevelopment(to.environment) && !exact) warnOfReused(work, from.environment, to)
   warnOfSamples(
     to.environment,
     work.flatMap(({ fromSamples = [] }) => fromSamples),
@@ -245,12 +252,12 @@ async function planEntries(
   from: Side,
   to: Side,
   { ids = [], newest = false, overwrite = false }: PromoteOptions,
-  answers: PromotionContext['answers'],
+  choices: Pick<PromotionContext, 'shares' | 'answers'>,
 ): Promise<PlannedEntry[]> {
   const planned = new Map<string, PlannedEntry>()
   const revoked = [new RevokedValues(to), new RevokedValues(from)]
   const renames = pendingRenames(from, to)
-  const context = { from, to, isNamed: ids.length > 0, newest, overwrite, revoked, planned, answers, renames }
+  const context = { from, to, isNamed: ids.length > 0, newest, overwrite, revoked, planned, renames, ...choices }
   const waiting = new Map(entries.map((entry) => [entry.path, entry]))
   const waits = ({ path }: Entry): boolean =>
     [...(to.entries.get(path)?.declared?.fields.values() ?? [])].some(
@@ -284,13 +291,14 @@ async function copyAll(
 ): Promise<Pick<Promotion, 'verified' | 'failed' | 'left'>> {
   const verified: string[] = []
   const failed: Promotion['failed'][number][] = []
+  const kv = authoredMount(to, to.client)
   let isDown = false
   await withStep(to.observer, 'promote', (onProgress) =>
     mapBounded(work, to.client.pace, async (one) => {
       if (isDown || to.signal.aborted) return
       const address = addressOfEntry(one.target)
       try {
-        await (one.step.envVars === undefined ? copyEntry(one, from, to) : copyEnvVars(one, to))
+        await (one.step.envVars === undefined ? copyEntry(kv, one, from, to) : copyEnvVars(one, to))
         verified.push(address)
       } catch (error) {
         if (!(error instanceof VaultError || error instanceof CommandError)) throw error

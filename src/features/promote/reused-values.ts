@@ -1,43 +1,46 @@
-/** Offers to replace the hosts and secrets that a promotion would copy, and warns about those that remain. */
+/** Offers to replace the hosts and secrets that a promotion would copy. */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { abridged } from '../../base/text/plural.ts'
 import { inStoredForm } from '../../core/entries/change-fields.ts'
 import type { Changes, Value } from '../../core/entries/content.ts'
 import { type Kind } from '../../core/entries/entry.ts'
-import { fieldTitle } from '../../core/entries/env-vars.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { fieldsOf } from '../../hub/index.ts'
 import type { PlannedEntry } from './plan-entry.ts'
-import type { Side } from './side.ts'
 import type { ReusedField } from './target-values.ts'
-import { plenum } from '../../base/findings/command-line.ts'
 
 export interface OfferedField extends Omit<ReusedField, 'isOffered'> {
   readonly kind: Kind
   readonly id: string
+  /** Whether the entry is held back without a value for this field. Otherwise the source's value is copied. */
+  readonly isRequired: boolean
 }
 
 export interface TargetPrompts {
   /** Asks whether the user wants to enter values for these fields. */
   readonly offer: (fields: readonly OfferedField[]) => Promise<boolean>
-  /** Asks for one value, and is called again if the value is invalid. An empty answer copies the source's value. */
+  /** Asks for one value, and is called again if the value is invalid. An empty answer enters nothing. */
   readonly ask: (field: OfferedField) => Promise<Sensitive<string>>
 }
 
 /** Returns the answers for each entry that the user was asked about, by its path in the target. */
 export async function askTargetValues(
   planned: readonly PlannedEntry[],
-  { offer, ask }: TargetPrompts,
+  { offer, ask, shares }: TargetPrompts & { readonly shares: boolean },
   observer: Observer,
 ): Promise<Map<string, Changes>> {
+  const isRequired = ({ isSecret, isLoopback }: ReusedField): boolean => !shares && (isSecret || isLoopback)
   const offers = planned
+    // No answer helps an entry that is held back for a value from a file.
+    .filter(({ reused = [] }) => reused.every((one) => one.isOffered || !isRequired(one)))
     .toSorted((a, b) => (a.target.path < b.target.path ? -1 : 1))
     .flatMap(({ target, due, reused = [] }) =>
-      reused.flatMap(({ isOffered, ...one }) =>
-        isOffered ? { target, due, offered: { kind: target.kind, id: target.id, ...one } } : [],
-      ),
+      reused.flatMap((one) => {
+        const { isOffered, ...field } = one
+        const offered = { kind: target.kind, id: target.id, isRequired: isRequired(one), ...field }
+        return isOffered ? { target, due, offered } : []
+      }),
     )
   const answers = new Map<string, Changes>()
   if (offers.length === 0 || !(await offer(offers.map(({ offered }) => offered)))) return answers
@@ -67,18 +70,5 @@ function checkedAnswer(
     if (!(error instanceof CommandError)) throw error
     warn(observer, error.message, error.hint)
     return undefined
-  }
-}
-
-export function warnOfReused(work: readonly PlannedEntry[], from: string, { environment, observer }: Side): void {
-  const hint = `to give ${environment} its own value, promote in a terminal without --yes, or run ${plenum('set NAME [FIELD]', environment)} afterwards. If plenum.yaml sets the value, add an override`
-  for (const [is, what] of [
-    ['isLoopback', `a loopback host from ${from}`],
-    ['isSecret', `the same secret as ${from}`],
-  ] as const) {
-    const names = work.flatMap(({ target, reused = [] }) =>
-      reused.filter((one) => one[is]).map(({ field }) => fieldTitle(target, field)),
-    )
-    if (names.length > 0) warn(observer, `${environment} gets ${what}: ${abridged(names.sort(), 50)}`, hint)
   }
 }

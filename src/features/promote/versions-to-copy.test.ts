@@ -9,7 +9,8 @@ import { recordIn } from './record.ts'
 
 it.each([
   ['a.c', '', '', [1, 3], false],
-  ['abc', 'a', '1 dev 1 1', [2, 3], false],
+  ['abc', 'a', '1 dev 1 1', [3], false],
+  ['abc', 'a', '1 dev 1 1 open', [3], false],
   ['aaa', 'a', '1 dev 1 1', [], false],
   ['aaa', 'aa', '1 dev 0 0 open', [3], false],
   ['.bcd', 'ab', '1 dev 0 0 open', [3, 4], false],

@@ -1,14 +1,9 @@
 /**
  * Decides which versions of an entry a promotion writes. Pure.
  *
- * - If the entry is new to the target, all source versions are written.
- * - If the target's latest version came from a promotion, even an interrupted one, the newer source versions are
- *   written.
- * - If the target's latest version was set directly or is deleted, only the latest source version is written. Nothing
- *   is written if the two values already match.
- *
- * Old versions are never written over a value that was set directly in the target, because the target's tasks would
- * briefly read them.
+ * - If the entry is new to the target, all source versions are written. After an interruption, the rest of them are.
+ * - Otherwise only the latest source version is written, because the target's tasks would briefly read an older one.
+ *   Nothing is written if the two values already match.
  */
 import type { SecretData } from '../../vault/index.ts'
 import { isSame } from '../../core/entries/content.ts'
@@ -39,8 +34,8 @@ export function dueVersions(
   if (present.version === 0) return { due: source, isOwn: false }
   const differs = ({ data }: Version): boolean => !isSame(data, present.data)
   const rest = notYetWritten(source, present)
-  const isNews = rest !== undefined && rest.length > 0 && (present.record?.isOpen === true || rest.some(differs))
-  return { due: isNews ? rest : source.slice(-1).filter(differs), isOwn: rest === undefined }
+  const isHalfCreated = present.record?.isOpen === true && present.record.target === 0
+  return { due: isHalfCreated && rest?.length ? rest : source.slice(-1).filter(differs), isOwn: rest === undefined }
 }
 
 function notYetWritten(source: readonly Version[], { version, data, record }: Present): Version[] | undefined {

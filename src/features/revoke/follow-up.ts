@@ -15,7 +15,7 @@ import { type Replacement, replaceValues, rotationStep } from './replace.ts'
 import { isCalled, requireUnambiguous } from './subject.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
-type FollowUpOptions = Omit<AccessOptions, 'url'> & PreviewOptions
+export type FollowUpOptions = Omit<AccessOptions, 'url'> & PreviewOptions
 
 export interface FollowedUp extends AccessChanged {
   readonly of: string
@@ -68,16 +68,14 @@ export async function rotateExposed(hub: OpenHub, name: string, options: FollowU
 }
 
 /** Closes the record, so that `status` no longer fails because of it. @throws {CommandError | VaultError} */
-export function acceptExposure(hub: OpenHub, name: string, options: FollowUpOptions): Promise<FollowedUp> {
-  return inChangeSession(hub, options, async (session) => {
-    const exposure = await exposureCalled(session, name)
-    const { of } = exposure
-    const risks = nextSteps(session, await readRemaining(session, exposure))
-    const says = [
-      ...risks.map(({ message }) => `ACCEPT THE RISK that ${message}`),
-      `stop checking what ${of} could read`,
-    ]
-    const take = async () => closeExposure(session, exposure, await serverTime(session.client, session.signal))
-    return { ...(await executeAccessSteps(session, [{ says, take }], options)), of, reach: [], remaining: [] }
-  })
+export async function acceptExposure(
+  session: Session,
+  exposure: Exposure,
+  options: FollowUpOptions,
+): Promise<FollowedUp> {
+  const { of } = exposure
+  const risks = nextSteps(session, await readRemaining(session, exposure))
+  const says = [...risks.map(({ message }) => `ACCEPT THE RISK that ${message}`), `stop checking what ${of} could read`]
+  const take = async () => closeExposure(session, exposure, await serverTime(session.client, session.signal))
+  return { ...(await executeAccessSteps(session, [{ says, take }], options)), of, reach: [], remaining: [] }
 }

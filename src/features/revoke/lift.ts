@@ -154,7 +154,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       throw new CommandError('revocation-too-early', risk.text, {
         hint: `${risk.fix}, or pass --at-once to lift the revocation anyway`,
       })
-    await warnIfNotReplaced(session, of)
+    await requireReplaced(session, of)
     const platforms = logins.filter(({ kind }) => kind === 'platform')
     const next = await issuersOf(session, logins)
     if (isConfined(session.target) && (await needsAdministrator(session, revocation.policies))) {
@@ -220,18 +220,16 @@ async function removeBlocks(session: Session, of: string, { blocks, policies, un
     )
 }
 
-/**
- * Warns about revoked values that are still in use. This does not block lifting, because the leak may have been a false
- * alarm.
- */
-async function warnIfNotReplaced(session: Session, of: string): Promise<void> {
+async function requireReplaced(session: Session, of: string): Promise<void> {
   if (of.startsWith('role:') || of.startsWith('person:')) return
-  const left = await fieldsWithRevokedValues(session)
+  const left = await fieldsWithRevokedValues(session, (names) => names.includes(of))
   if (left.length > 0)
-    warn(
-      session.observer,
+    throw new CommandError(
+      'value-revoked',
       `these values have not been replaced since they were revoked: ${abridged(left, 8)}`,
-      `replace leaked values with ${plenum('set')} or ${plenum('rotate')}`,
+      {
+        hint: `replace them with ${plenum('set')} or ${plenum('rotate')}. If the revocation was a false alarm, run ${plenum(`revoke ${shellQuote(of)} --accept`)} first`,
+      },
     )
 }
 

@@ -187,8 +187,8 @@ function withoutMetadata({ role, accessor, createdAt, issuer, machine, why }: He
 async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (scope.owned.length + scope.deleted.length === 0) return []
   if (!(await rememberValues(session, scope))) return [valuesNotRecorded()]
-  const inForce = blocksOf(scope.policies).map(({ of }) => of)
-  const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
+  const inForce = [scope, ...blocksOf(scope.policies)].map(({ of }) => of)
+  const others = await fieldsWithRevokedValues(session, (names) => !names.some((one) => inForce.includes(one)))
   return others.length === 0
     ? []
     : [`a revoked value is also stored in ${abridged(others, 8)}: revoke those entries too`]

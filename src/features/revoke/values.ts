@@ -5,12 +5,16 @@ import { fieldTitle } from '../../core/entries/env-vars.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { variablePlaces } from '../../core/entries/variable-places.ts'
+import { withStore } from '../../core/entries/write.ts'
 import { recordRevoked, RevokedValues } from '../../core/replaced/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { writeMarks } from '../../core/store/index.ts'
+import { REVOKED_VERSION } from '../../hub/formats/marks.ts'
 import { describeReference, fieldsOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { readSecret } from '../../vault/index.ts'
+import type { RevokedField } from '../../vault/kv-mount.ts'
 import type { Scope } from './scope.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -18,7 +22,7 @@ export const valuesNotRecorded = (): string =>
   `this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, ${plenum('apply')} could write it to Vault again`
 
 /**
- * Records which values were revoked, so that `plenum apply` refuses to write them again. Returns false if the token
+ * Records which values were revoked, so that no command writes them again. Returns false if the token
  * lacks permission.
  * @throws {CommandError | VaultError}
  */
@@ -31,7 +35,25 @@ export async function rememberValues(
     version: versionOf(entry),
     isNamed: of === `${entry.kind}:${entry.id}`,
   }))
-  return (await unlessDenied(() => recordRevoked(session, versioned))) !== 'hidden'
+  const record = async (): Promise<void> => {
+    await recordRevoked(session, versioned)
+    const revoked = new RevokedValues(session)
+    await mapBounded([...owned, ...deleted], session.client.pace, async (entry) => {
+      const isSuspect = !isLive(entry.stored) || (await revokedFieldsOf(session, revoked, entry)).length > 0
+      if (isSuspect) await markRevoked(session, entry, true)
+    })
+  }
+  return (await unlessDenied(record)) !== 'hidden'
+}
+
+/** Sets or clears the mark that keeps the entry's present versions from being undeleted. */
+export async function markRevoked(session: Session, entry: Entry, isRevoked: boolean): Promise<void> {
+  if (versionOf(entry) === 0) return
+  await withStore(session, entry, async (kv, { path, version }) =>
+    writeMarks(kv, await kv.readState(path), ({ [REVOKED_VERSION]: _old, ...rest }) =>
+      isRevoked ? { ...rest, [REVOKED_VERSION]: String(version) } : rest,
+    ),
+  )
 }
 
 /**
@@ -48,22 +70,35 @@ export function sourcesToUpdate(open: OpenHub, entry: Entry): string[] {
 
 /**
  * Lists the fields that still contain a revoked value, such as `password of connection broker`. Searches the entries
- * that this token can read. `except` names the entries and projects to skip, such as `connection:broker` or
+ * that this token can read. `isWanted` gets the names that revoke an entry, such as `connection:broker` and
  * `project:trading`.
  * @throws {CommandError | VaultError}
  */
-export async function fieldsWithRevokedValues(session: Session, except: readonly string[] = []): Promise<string[]> {
-  const { client, mount, signal } = session
+export async function fieldsWithRevokedValues(
+  session: Session,
+  isWanted: (names: readonly string[]) => boolean = () => true,
+): Promise<string[]> {
   const revoked = new RevokedValues(session)
-  const isLeftOut = ({ kind, id, project }: Entry): boolean =>
-    except.includes(`${kind}:${id}`) || except.includes(`project:${project}`)
-  const entries = (await readInventory(session)).filter((entry) => isLive(entry.stored) && !isLeftOut(entry))
-  const found = await mapBounded(entries, client.pace, async (entry) => {
-    const read = await unlessDenied(() => readSecret(client, mount, entry.path, { exactNumbers: true, signal }))
-    const fields = read !== 'hidden' && read.kind === 'found' ? fieldsOf(entry, read.data) : new Map()
-    const names: string[] = []
-    for (const field of fields.keys()) if (await revoked.has(entry, fields, field)) names.push(fieldTitle(entry, field))
-    return names
-  })
-  return found.flat()
+  const entries = (await readInventory(session)).filter(
+    ({ kind, id, project, stored }) => isLive(stored) && isWanted([`${kind}:${id}`, `project:${project}`]),
+  )
+  const found = await mapBounded(entries, session.client.pace, async (entry) =>
+    (await revokedFieldsOf(session, revoked, entry)).map(({ field }) => fieldTitle(entry, field)),
+  )
+  return [...new Set(found.flat())]
+}
+
+/** Includes the teams' copies, which keep the old value if a command was interrupted. */
+export async function revokedFieldsOf(
+  { client, mount, signal }: Session,
+  revoked: RevokedValues,
+  entry: Entry,
+): Promise<RevokedField[]> {
+  const fields: RevokedField[] = []
+  for (const path of [entry.path, ...(entry.copies ?? [])]) {
+    const read = await unlessDenied(() => readSecret(client, mount, path, { exactNumbers: true, signal }))
+    if (read === 'hidden' || read.kind !== 'found') continue
+    fields.push(...(await revoked.fieldsIn(entry, fieldsOf(entry, read.data))))
+  }
+  return fields
 }

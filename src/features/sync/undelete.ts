@@ -3,7 +3,7 @@
  * or all deletions since a given time. Does not connect to Airflow's database. Sync leaves restored entries alone until
  * their rows reappear.
  */
-import { syncCopies } from '../../core/store/index.ts'
+import { syncCopies, undelete } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -14,7 +14,7 @@ import {
   lastBulkDeletion,
   vaultOf,
 } from './model/index.ts'
-import { undeleteSecretVersion, type VaultClient } from '../../vault/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -63,13 +63,14 @@ export function undeleteSynced(hub: OpenHub, options: UndeleteOptions): Promise<
       const passes = groupByPass(await findDeleted(addresses, { vault, pathOf, concurrency: client.pace }))
       const found = { passes, chosen: choose(passes, options) }
       if (!(await approve(found))) return { ...found, isDone: false }
-      await undeleteAll(hub, endpoint, client, found.chosen, signal)
+      const [refusal] = await undeleteAll(hub, endpoint, client, found.chosen, signal)
       const restored = found.chosen.flat().flatMap(({ address }) => objects.placeOf(address) ?? [])
       for (const { path } of restored) addWritten(client, path)
       const kv = authoredMount(hub, client)
       const left = await mapBounded(restored, client.pace, (one) => syncCopies(kv, hub.hub.name, one))
       for (const path of left.flat())
         warn(observer, `${path} was changed outside Plenum`, `run ${plenum('plan')} for details`)
+      if (refusal !== undefined) throw refusal
       return { ...found, isDone: true }
     },
   })
@@ -94,13 +95,16 @@ export function passName([first]: DeletedTogether): string {
   return new Date(first.at).toISOString().replace(/\.\d+Z$/, 'Z')
 }
 
+/** Returns the refusals of revoked values, which do not stop the other entries. */
 async function undeleteAll(
   hub: OpenHub,
   endpoint: Endpoint,
   client: VaultClient,
   passes: readonly DeletedTogether[],
   signal: AbortSignal,
-): Promise<void> {
+): Promise<CommandError[]> {
+  const kv = authoredMount(hub, client, { signal })
+  const refusals: CommandError[] = []
   const { mount } = hub.hub.vault
   // Use the `sync` role to update a restored entry's metadata, because the `operator` role may not be allowed to.
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
@@ -109,8 +113,12 @@ async function undeleteAll(
     // Restore the entries in reverse order of deletion. Users select a sync cycle by the time of its first deletion.
     // Undoing that deletion last lets them repeat the same command after an interruption.
     await mapBounded(passes.flat().reverse(), client.pace, (one) =>
-      restoreDeletedEntry(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
+      restoreDeletedEntry(one, vault, (path, version) => undelete(kv, { path, version })).catch((error: unknown) => {
+        if (!(error instanceof CommandError && error.code === 'value-revoked')) throw error
+        refusals.push(error)
+      }),
     )
+    return refusals
   } finally {
     await role?.close()
   }

@@ -23,6 +23,7 @@ import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, va
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
 import { applierRecordRules, readerRecordRules, writerRecordRules } from './record-rules.ts'
+import { revokedRules, revokedRulesOfProject } from './revoked-rules.ts'
 import { derived } from '../../base/collections/derived.ts'
 import { entriesOfProject, sharedEntries } from '../entry-groups.ts'
 
@@ -148,6 +149,8 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     right === 'replace' || right === 'edit'
       ? [...changeListRules(hub, project), ...(right === 'edit' ? applierRecordRules : writerRecordRules)(hub, project)]
       : readerRecordRules(hub)
+  if (right === 'edit')
+    records.push(...(project === undefined ? revokedRules(hub) : revokedRulesOfProject(hub, project)))
   if (project === undefined) {
     return [
       projects,

@@ -22,6 +22,7 @@ const SAMPLES = [
   ['plenum-import-versions', '#', 'move restore'],
   ['plenum-history-open', 'restore # #', 'move'],
   ['plenum-recovering', '7', ''],
+  ['plenum-revoked', '7', ''],
   ['plenum-timer-due', '1', 'move'],
   ['plenum-renaming-to', 'db7', ''],
   ['plenum-copy-of', 'airflow/variables/7', 'move restore'],

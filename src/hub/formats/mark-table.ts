@@ -20,6 +20,7 @@ import {
   RECOVERING,
   RENAMED_FROM,
   RENAMING_TO,
+  REVOKED_VERSION,
   SYNC_CLAIM,
   SYNC_DIGEST,
   SYNC_HELD,
@@ -66,6 +67,8 @@ export const MARKS: readonly Mark[] = [
   // A restore uses these two for its own progress.
   { key: HISTORY_OPEN, copiedBy: ['move'], versions: [1, 2], announces: true, addedBy: ['rename'] },
   { key: RECOVERING, copiedBy: [] },
+  // A copy has no revoked version.
+  { key: REVOKED_VERSION, copiedBy: [] },
   { key: TIMER_DUE, copiedBy: ['move'] },
   { key: COPY_OF, copiedBy: SAME_ENVIRONMENT },
   { key: FROM_BACKEND, copiedBy: SAME_ENVIRONMENT },

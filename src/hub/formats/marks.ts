@@ -68,6 +68,16 @@ export function isBeingRecovered(metadata: CustomMetadata, version: number): boo
   return metadata[RECOVERING] === String(version)
 }
 
+/**
+ * The metadata key for the newest version that `plenum revoke` found with a revoked value, or could not read. It lets
+ * every role refuse to undelete that version and the earlier ones, without reading a value or a digest.
+ */
+export const REVOKED_VERSION = 'plenum-revoked'
+
+export function isRevokedVersion(metadata: CustomMetadata | undefined, version: number): boolean {
+  return version <= Number(metadata?.[REVOKED_VERSION] ?? -1)
+}
+
 /** The prefix of the metadata keys of change records. See `change-records.ts` for the format. */
 export const CHANGE_PREFIX = 'plenum-change-'
 

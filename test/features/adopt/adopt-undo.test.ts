@@ -48,6 +48,15 @@ it('keeps the current values, also where code reads them from the environment', 
   expect(filesOf(folder)).toEqual({ ...files, '.env': files['.env'].replaceAll(/kanary-\d/g, 'kanary-new') })
 })
 
+it('refuses to put a revoked value back into a file', async () => {
+  const cwd = project(SMALL)
+  await adoptAssumingTrial(cwd, { ...YES, skip: ['database'] })
+  expect((await plenumIn(cwd, 'revoke', 'gate_token', '--yes')).status).toBe(0)
+  const adopted = filesOf(cwd)
+  const { status, text } = await plenumIn(cwd, 'adopt', '--undo', '--yes')
+  expect([status, text, filesOf(cwd)]).toEqual([1, expect.stringContaining('[value-revoked]'), adopted])
+})
+
 it('refers to .env instead of writing a value into the compose file', async () => {
   const folder = project({ ...SMALL, 'compose.yaml': composeWith('AIRFLOW_CONN_TIDE: ftp://u:kanary-old@h') })
   await undoAfterSetting(folder, 'tide host')

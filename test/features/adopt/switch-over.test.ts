@@ -230,7 +230,7 @@ it('once connected, a host is not adopted like a laptop, and calls nothing remov
   expect(['plenum.yaml', '.env'].map((file) => readFileSync(at(file), 'utf8'))).toEqual(before)
 })
 
-it('a person, who cannot read the list of revoked values, does not bring back one whose version was destroyed', async () => {
+it('a person does not bring back a revoked value whose version was destroyed', async () => {
   const { destroy, run, onLaptop, stored } = await production()
   const link = /^http\S+/m.exec(await onLaptop('people add pat --role edit --all-projects --yes'))?.[0]
   await run('login --invite', 0, { token: '', input: `${link}\nmade-up-password-of-pat` })
@@ -239,7 +239,7 @@ it('a person, who cannot read the list of revoked values, does not bring back on
   await onLaptop('set shop password --yes', 0, { input: 'canary-newer-shop-4711' })
   await onLaptop('revoke shop --lift --yes')
   expect((await destroy('airflow/connections/shop', 2)).ok).toBe(true)
-  expect(await run('adopt --yes --overwrite', 1, { token: '' })).toContain("only the hub's operator can tell")
+  expect(await run('adopt --yes --overwrite', 1, { token: '' })).toContain('replaced or revoked')
   expect(await run('adopt --yes --overwrite', 1)).toContain('replaced or revoked')
   expect(await stored('airflow/connections/shop')).toMatchObject({ password: 'canary-newer-shop-4711' })
 })

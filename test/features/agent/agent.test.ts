@@ -22,6 +22,7 @@ import { beforeAll, expect, it, type TestContext, vi } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { isForAgent } from '../../../src/airflow/settings.ts'
 import { configureAirflow, liftRevocation, revoke, silent } from '../../../src/api/index.ts'
+import { acceptRisk } from '../../../src/features/revoke/accept.ts'
 import { generateSecretId } from '../../../src/vault/index.ts'
 import { startChild } from '../../airflow/child.helper.ts'
 import { freePort } from '../../ports.helper.ts'
@@ -167,6 +168,7 @@ it.concurrent('picks up a renewed secret ID, clears the cache of a revoked role,
     .map((name) => Date.now() - statSync(join(again.state, name)).mtimeMs)
   expect(ages[0], 'the age that other commands see for the rejection').toBeLessThan(15 * 60_000)
 
+  await acceptRisk(hub.open(), 'trading', agreeing())
   await liftRevocation(hub.open(), 'trading', { ...agreeing(), atOnce: true })
   await hub.up()
   for (const name of ['role_id', 'secret_id']) cpSync(hub.file(ROLE, name), join(worker, name))

@@ -235,6 +235,8 @@ it('lists stale and untested entries after a single or full restore, and revokes
   await run('revoke tide --lift --yes')
   const current = readFileSync(join(place.hub, 'key'), 'utf8')
 
+  expect(await run(`${restore} --entry tide --yes`, 1)).toContain('[value-revoked]')
+  await run('revoke tide --accept --yes')
   const ofOne = await run(`${restore} --entry tide --yes`)
   expect(ofOne).toMatch(/reapplied after the restore: variable:tide was revoked[^]*variable tide is stale/)
   expect(ofOne).not.toContain('manual')
@@ -329,7 +331,7 @@ it('warns that the next apply would delete a restored entry that is no longer de
 })
 
 it.each(['--replace', '--entry trading/airflow_env'])(
-  'revokes a variable again after a restore with %s',
+  'does not bring a revoked variable back in a restore with %s',
   async (flags) => {
     const { place, how, open, run, restore } = await running()
     for (const name of ['TILL_KEY', 'MAIL_KEY'])
@@ -337,7 +339,7 @@ it.each(['--replace', '--entry trading/airflow_env'])(
     await takeBackup(open(), how)
     await run('revoke TILL_KEY --yes')
     if (flags === '--replace') await run('down')
-    await run(`${restore} ${flags} --yes`)
+    await run(`${restore} ${flags} --yes`, flags === '--replace' ? 0 : 1)
     expect(await run('show TILL_KEY --reveal', 1)).toContain('has no value')
     expect(await run('show MAIL_KEY --reveal')).toBe('planted-MAIL_KEY\n')
   },

@@ -129,7 +129,7 @@ it("neither promotes another branch's variable, nor removes it from the target",
   for (const line of ['commit -qam stage', 'switch -qc mail']) git(line)
   await ok('set MAIL_KEY --yes', 'planted-mail')
   for (const line of ['commit -qam mail', 'switch -q main']) git(line)
-  const promote = 'promote --from dev --to stage --yes'
+  const promote = 'promote --from dev --to stage --yes --share-secrets'
   await ok(promote)
   git('switch -q mail')
   expect(await ok('list --problems -e stage')).toMatch(/MAIL_KEY .*no value/)

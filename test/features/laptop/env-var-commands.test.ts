@@ -30,11 +30,20 @@ it('revokes one variable, keeps its versions, and takes a new value without a li
   expect(await run('history TILL_KEY')).toMatch(/^VERSION.*\n3 .* revoke .*\n1 .*\n$/)
   expect(await run('status', '', 1)).toContain('TILL_KEY has no value')
   expect(await run('revoke TILL_KEY --lift --yes', '', 1)).toContain('`plenum set TILL_KEY`')
-  expect(await run('restore TILL_KEY 1 --yes')).toContain('previously revoked')
-  expect(await run('status', '', 1)).toMatch(/TILL_KEY has a revoked value\n.*`plenum set TILL_KEY`/)
+  expect(await run('restore TILL_KEY 1 --yes', '', 1)).toContain('[value-revoked]')
 
   await run('set TILL_KEY --yes', 'planted-new')
   expect(await run('status')).toContain('no problems')
+  await run('revoke TILL_KEY --accept --yes')
+  await run('restore TILL_KEY 1 --yes')
+  expect(await value('TILL_KEY')).toBe('planted-till')
+})
+
+it('names the variable that still has a revoked value', async () => {
+  const { run } = await hubWithKeys()
+  await run('set COPY_KEY --yes', 'planted-till')
+  await run('revoke TILL_KEY --yes')
+  expect(await run('status', '', 1)).toMatch(/COPY_KEY has a revoked value\n.*`plenum set COPY_KEY`/)
 })
 
 it('revokes the only variable, and names another one that has its value', async () => {
@@ -53,7 +62,7 @@ it('does not bring a revoked value back from .env, even after its versions are g
   for (let count = 0; count < 10; count += 1) await run('set MAIL_KEY --yes', `planted-${count}`)
   dotenv('TILL_KEY=planted-till\n')
   expect(await run(IMPORT, '', 1)).toContain('revoked')
-  expect(await run('up --from .env --detach --port 0', '', 1)).toContain('replaced or revoked')
+  expect(await run('up --from .env --detach --port 0', '', 1)).toContain('a revoked value')
   await run('down')
   await run('show TILL_KEY --reveal', '', 1)
 })

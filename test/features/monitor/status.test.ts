@@ -96,10 +96,10 @@ it('reports that values were not compared when .env is missing', async () => {
 it('reports an active revocation, and its value until that is replaced', async () => {
   await run('revoke fresh --yes')
   expect(await status(1)).toContain('`plenum revoke variable:fresh --lift`')
-  await run('revoke variable:fresh --lift --yes')
   expect(await status(1)).toContain('`plenum edit fresh`')
   edit('fresh: one', 'fresh: two')
   await run('apply --yes')
+  await run('revoke variable:fresh --lift --yes')
   await status(0)
 })
 

@@ -8,6 +8,7 @@ import { clientOf, HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults
 useTwoVaults()
 
 const DEV = { TILL_KEY: `${CANARY}-till`, MAIL_KEY: `${CANARY}-mail`, RETRIES: '3' }
+const SHARE = { shareSecrets: true }
 
 async function hubWith(prod?: Record<string, string>) {
   const hub = new TwoVaults(`
@@ -32,7 +33,9 @@ projects:
     hub,
     inProd: async () => (await readSecret(clientOf('prod'), hub.name, 'projects/shop/airflow_env')).data.reveal(),
     actions: async (options: Partial<plenum.PromoteOptions>) =>
-      (await hub.promote(options)).plan.steps.map(({ id, envVars, action }) => `${action} ${envVars ?? id}`),
+      (await hub.promote({ ...SHARE, ...options })).plan.steps.map(
+        ({ id, envVars, action }) => `${action} ${envVars ?? id}`,
+      ),
     compare: async (...names: string[]) =>
       clean(await plenum.compareEnvironments([hub.open('dev'), hub.open('prod')], { ...HOW, names })),
   }
@@ -43,6 +46,15 @@ it('promotes one variable into an environment that has none', async () => {
   expect(await actions({ ids: ['TILL_KEY'] })).toEqual(['create TILL_KEY'])
   expect(await actions({ ids: ['TILL_KEY'] })).toEqual(['unchanged TILL_KEY'])
   expect(await inProd()).toEqual({ TILL_KEY: DEV.TILL_KEY })
+})
+
+it('holds back a secret variable, but not a setting, unless a value is entered', async () => {
+  const { actions, inProd } = await hubWith()
+  const how = { ids: ['RETRIES', 'TILL_KEY'], shareSecrets: false }
+  expect(await actions(how)).toEqual(['create RETRIES', 'held TILL_KEY'])
+  expect(await inProd()).toEqual({ RETRIES: '3' })
+  await actions({ ...how, prompts: { offer: async () => true, ask: async () => plenum.sensitive(`${CANARY}-own`) } })
+  expect(await inProd()).toEqual({ RETRIES: '3', TILL_KEY: `${CANARY}-own` })
 })
 
 it("keeps the target's other variables, and replaces its own value only with --overwrite", async () => {
@@ -57,18 +69,18 @@ it("keeps the target's other variables, and replaces its own value only with --o
 
 it('does not promote a revoked value, by name or with all entries', async () => {
   const { hub, actions, inProd } = await hubWith()
-  await hub.promote()
+  await hub.promote(SHARE)
   await plenum.revoke(hub.open('prod'), 'TILL_KEY', HOW)
   expect(await actions({ ids: ['TILL_KEY'], overwrite: true })).toEqual(['blocked TILL_KEY'])
-  await hub.promote()
+  await hub.promote(SHARE)
   expect(await inProd()).toEqual({ MAIL_KEY: DEV.MAIL_KEY, RETRIES: '3' })
 })
 
 it("does not take a variable from the target when the source's value is revoked", async () => {
   const { hub, inProd } = await hubWith()
-  await hub.promote()
+  await hub.promote(SHARE)
   await plenum.revoke(hub.open('dev'), 'TILL_KEY', HOW)
-  await hub.promote()
+  await hub.promote(SHARE)
   expect(await inProd()).toEqual(DEV)
 })
 

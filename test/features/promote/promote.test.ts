@@ -56,7 +56,7 @@ projects:
     expect((await fill(true)).verified).toEqual(['variable:v'])
   })
 
-  it('sets up a new Vault, copies all readable versions and their metadata, and later only new versions', async () => {
+  it('sets up a new Vault, copies all readable versions and their metadata, and later only the latest one', async () => {
     const hub = await simple()
     const metadata = {
       max_versions: 30,
@@ -93,11 +93,11 @@ projects:
     expect(await hub.pending('prod')).toEqual([])
     expect((await hub.promote()).status).toBe('unchanged')
 
-    await hub.write('dev', 'v', 'on')
+    await hub.write('dev', 'v', 'no')
     await hub.as('operator', () => hub.promote())
     await hub.write('dev', 'v', 'pq')
-    await hub.promote({ newest: true })
-    expect(await hub.texts('prod', 'v')).toBe('adefghijklmnonq')
+    await hub.promote({ exact: true })
+    expect(await hub.texts('prod', 'v')).toBe('adefghijklmnoq')
 
     // Change records in the source do not count as metadata that is missing from the target.
     await hub.post('dev', 'metadata', 'variables/v', { custom_metadata: { ticket: 'A-1', 'plenum-change-4': '{}' } })
@@ -125,13 +125,14 @@ projects:
     const hub = await simple()
     await hub.write('dev', 'v', 'a')
     await hub.promote()
-    await hub.write('dev', 'v', 'bc')
+    await hub.write('dev', 'w', 'bc')
     expect((await hub.as('ci', () => hub.promote())).status).toBe('done')
-    await hub.write('dev', 'v', '0123456789')
+    await hub.post('dev', 'metadata', 'variables/x', { max_versions: 20 })
+    await hub.write('dev', 'x', '0123456789ab')
     expect((await hub.as('ci', () => hub.promote())).failed).toMatchObject([{ code: 'promotion-unfinished' }])
-    expect(await hub.texts('prod', 'v')).toBe('abc')
+    expect(await hub.stored('prod', 'variables/x')).toBeUndefined()
     await hub.promote()
-    expect(await hub.texts('prod', 'v')).toBe('c0123456789')
+    expect(await hub.texts('prod', 'x')).toBe('0123456789ab')
   })
 
   it("replaces the target's own value only with --overwrite, deletes nothing, and works in reverse too", async () => {
@@ -170,7 +171,8 @@ projects:
   it("keeps fields that the target overrides out of every version, and leaves the target's plan empty", async () => {
     const hub = await differing()
     await hub.set('dev', 'db', 'extra.token', `${CANARY}-second`)
-    expect(actions(await hub.promote())).toEqual({
+    expect(actions(await hub.promote({ dryRun: true }))).toMatchObject({ db: 'held', a_token: 'held', api: 'create' })
+    expect(actions(await hub.promote({ shareSecrets: true }))).toEqual({
       db: 'create',
       api: 'create',
       mock: 'skip',
@@ -206,7 +208,7 @@ projects:
     await hub.write('dev', 'shop/v', 'ab')
     await hub.apply('dev')
     expect((await hub.promote({ project: 'bank' })).verified).toEqual(['variable:own'])
-    await hub.promote()
+    await hub.promote({ shareSecrets: true })
     expect([await hub.texts('prod', 'shop/v'), await hub.texts('prod', 'bank/v')]).toEqual(['ab', 'b'])
     expect(await hub.pending('prod')).toEqual([])
   })

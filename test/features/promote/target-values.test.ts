@@ -5,6 +5,7 @@ import * as plenum from '../../../src/api/index.ts'
 import { environmentPath, leasePath } from '../../../src/hub/access/record-rules.ts'
 import { readSecretVersions } from '../../../src/vault/index.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
 
 useTwoVaults()
@@ -26,19 +27,21 @@ async function hubWith(...versions: Record<string, string>[]): Promise<TwoVaults
   return hub
 }
 
-async function warningsOf(hub: TwoVaults, options: Partial<plenum.PromoteOptions> = {}): Promise<string[]> {
-  const texts: string[] = []
-  await hub.promote({
-    ...options,
-    observer: { tell: (one) => void (one.kind === 'warning' && texts.push(clean(one).text)) },
-  })
-  return texts
-}
+const promoting = (hub: TwoVaults, ...words: string[]) =>
+  runPlenum(['promote', '--from', 'dev', '--to', 'prod', '--yes', ...words], {
+    cwd: hub.folder,
+    env: {
+      HOME: hub.folder,
+      XDG_CONFIG_HOME: process.env.XDG_CONFIG_HOME,
+      DEV_TOKEN: process.env.DEV_TOKEN,
+      PROD_TOKEN: process.env.PROD_TOKEN,
+    },
+  }).then(clean)
 
 describe('values entered for the target', () => {
   it('are in every version, and last until --overwrite names the entry', async () => {
     const hub = await hubWith({ ...DEV, extra: `{"token":"${CANARY}"}` }, DEV)
-    expect(await warningsOf(hub, entering(OWN))).toEqual([])
+    await hub.promote(entering(OWN))
     expect(await inProd(hub)).toEqual([PROD])
     await hub.set('dev', 'db', 'password', `${CANARY}-dev2`)
     await hub.promote({ overwrite: true })
@@ -56,7 +59,8 @@ describe('values entered for the target', () => {
 
     await hub.set('prod', 'dwh', 'schema', 'own')
     expect(actions(await hub.promote({ ids: ['dwh'] }))).toEqual({ dwh: 'conflict' })
-    await hub.promote({ ids: ['dwh'], overwrite: true })
+    expect(actions(await hub.promote({ ids: ['dwh'], overwrite: true }))).toEqual({ dwh: 'held' })
+    await hub.promote({ ids: ['dwh'], overwrite: true, shareSecrets: true })
     expect((await inProd(hub, 'dwh')).at(-1)).toEqual({ ...DEV, password: `${CANARY}-dev2`, schema: 'sales' })
   })
 
@@ -78,7 +82,8 @@ projects:
   shop:
     connections: { db: { conn_type: postgres, host: localhost, login: app, password: { generate: {} } } }
     variables: { a_token: { vault: { path: airflow/connections/db, field: password } } }`).apply('dev')
-    expect(await warningsOf(hub, entering(OWN))).toEqual([expect.stringContaining('loopback')])
+    expect(actions(await hub.promote(entering(OWN)))).toEqual({ db: 'held', a_token: 'held' })
+    await hub.promote({ ...entering(OWN), shareSecrets: true })
     expect(await hub.pending('prod')).toEqual([])
     expect((await hub.promote()).status).toBe('unchanged')
     expect(await inProd(hub)).toEqual([{ ...PROD, host: 'localhost' }])
@@ -89,6 +94,7 @@ projects:
     const hub = await hubWith({ conn_type: 'ssh', extra: `{"private_key":"${CANARY}"}` })
     const answers = ['-----BEGIN PRIVATE KEY-----', '']
     await hub.promote({
+      shareSecrets: true,
       prompts: { offer: async () => true, ask: async () => plenum.sensitive(answers.shift() ?? '') },
     })
     expect(answers).toEqual([])
@@ -109,16 +115,35 @@ projects:
   })
 })
 
-it('warns when it copies a loopback host or a secret, and not again for other changes', async () => {
-  const data = { ...DEV, host: 'http://LocalHost:8080/api' }
+it.each([
+  ['a loopback host', { conn_type: 'http', host: 'http://LocalHost:8080/api' }],
+  ['a secret', { ...DEV, host: 'db.example.com' }],
+])('holds back %s until a flag shares it, and not again for other changes', async (_, data) => {
   const hub = await hubWith(data)
-  expect(await warningsOf(hub)).toEqual([
-    expect.stringMatching(/loopback.*host of/),
-    expect.stringMatching(/password of/),
-  ])
+  await hub.write('dev', 'plain', 'a')
+  const { status, stderr } = await promoting(hub, '--overwrite')
+  expect([status, stderr]).toEqual([1, expect.stringContaining('[promotion-held]')])
+  expect(actions(await hub.promote(entering({})))).toMatchObject({ db: 'held', plain: 'unchanged' })
+  expect(await hub.stored('prod', 'connections/db')).toBeUndefined()
+  expect((await promoting(hub, '--share-secrets')).status).toBe(0)
   expect(await inProd(hub)).toEqual([data])
   await hub.set('dev', 'db', 'schema', 'sales')
-  expect(await warningsOf(hub)).toEqual([])
+  expect(actions(await hub.promote())).toMatchObject({ db: 'update' })
+})
+
+it("copies no history that has the source's secret", async () => {
+  const latest = { conn_type: 'postgres', host: 'db.example.com' }
+  const hub = await hubWith(DEV, latest)
+  await hub.promote()
+  expect(await inProd(hub)).toEqual([latest])
+})
+
+it('fails for an entry that is deleted in the source only if it was named', async () => {
+  const hub = await hubWith(DEV)
+  await hub.post('dev', 'delete', 'connections/db', { versions: [1] })
+  expect([(await promoting(hub)).status, (await promoting(hub, 'one')).status]).toEqual([0, 0])
+  const { status, stderr } = await promoting(hub, 'one', 'db')
+  expect([status, stderr]).toEqual([1, expect.stringContaining('[promotion-held]')])
 })
 
 it("copies another branch's entries only by name, and a UI's entries always", async () => {
@@ -175,10 +200,10 @@ describe('after a rename of a history with a gap', () => {
     return hub
   }
 
-  it('continues with the new versions', async () => {
+  it('continues with the latest version', async () => {
     const hub = await renamed('')
     await hub.promote()
-    expect(await hub.texts('prod', 'w')).toBe('acde')
+    expect(await hub.texts('prod', 'w')).toBe('ace')
   })
 
   it("keeps the target's own value, even if an older release did not renumber the record", async () => {
@@ -198,5 +223,5 @@ it('records the environment in a Vault that it sets up', async () => {
 
 it('treats an address in `extra` as a host', async () => {
   const hub = await hubWith({ conn_type: 'kafka', extra: { 'bootstrap.servers': 'localhost:9092', 'group.id': 'a' } })
-  expect(await warningsOf(hub)).toContainEqual(expect.stringMatching(/loopback.*bootstrap/))
+  expect(actions(await hub.promote())).toMatchObject({ db: 'held' })
 })

@@ -57,10 +57,7 @@ it('runs the commands on the page, and ends with a working hub', async () => {
   expect(said['plan']).toContain('role:ci is revoked')
   expect(said['revoke']?.match(/^\S+(?= {2}since)/gm)?.sort()).toEqual(['project:trading', 'role:airflow', 'role:ci'])
   expect(said['revoke trading --drill']).toContain('drill: nothing was changed')
-  // Revoking the project revoked its values too.
-  expect((await plenum(place, ['verify'])).status).toBe(1)
-  for (const call of ['set broker password', 'set project_trading_key', 'set STRIPE_API_KEY'])
-    expect((await plenum(place, argsOf(call), { input: `${NEW}-again` })).status).toBe(0)
+  expect((await plenum(place, argsOf('set broker password'), { input: LEAKED })).stderr).toContain('[value-revoked]')
   await run(['verify'])
 })
 

@@ -8,6 +8,7 @@ import { changePolicies } from '../../../src/core/apply/write-policy.ts'
 import { isApplied } from '../../../src/core/reconcile/plan-and-apply.ts'
 import { withDenial, withoutDenials } from '../../../src/hub/index.ts'
 import { applyHub, changePerson, liftRevocation, listRevocations, revoke } from '../../../src/api/index.ts'
+import { acceptRisk } from '../../../src/features/revoke/accept.ts'
 import { readPolicy, VaultClient, VaultError, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
@@ -49,7 +50,8 @@ afterEach(() => {
 const refusal = (code: 'vault-denied' | 'vault-server') =>
   new VaultError(code, 'refused by the test', { method: 'GET', path: '', address: hub.target.address })
 const revoking = (name: string) => revoke(hub.open(), name, agreeing())
-const lifting = (name: string) => liftRevocation(hub.open(), name, agreeing())
+const lifting = (name: string) =>
+  acceptRisk(hub.open(), name, agreeing()).then(() => liftRevocation(hub.open(), name, agreeing()))
 const listed = () => listRevocations(hub.open(), agreeing())
 const plenum = (...words: string[]) =>
   runPlenum([...words, '--trust', '--hub', hub.folder], { env: { VAULT_TOKEN: hub.target.token } })
@@ -204,7 +206,7 @@ it('keeps and lifts a block that an earlier release wrote, and finishes a lift b
   await lifting('shop')
   await hub.apply()
   expect(await served()).toEqual(['shop'])
-  await lifting('db')
+  await liftRevocation(hub.open(), 'db', agreeing())
   expect(await hub.problems()).toEqual([])
 })
 

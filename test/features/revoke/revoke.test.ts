@@ -15,6 +15,7 @@ import {
   type RevokeOptions,
 } from '../../../src/api/index.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
+import { acceptRisk } from '../../../src/features/revoke/accept.ts'
 import { renewCredentials } from '../../../src/features/credentials/renew.ts'
 import { generateSecretId, listSecretIds, readPolicy, revokeAccessor, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf } from '../../support/people.helper.ts'
@@ -38,6 +39,7 @@ const revoking = (name: string, how: Partial<RevokeOptions> = {}, token = operat
   hub.withToken(token, () => revoke(hub.open(), name, { ...agreeing(), ...how }))
 const lifting = (name: string, atOnce = false) =>
   hub.withToken(operator, () => liftRevocation(hub.open(), name, { ...agreeing(), atOnce }))
+const accepting = (name: string) => hub.withToken(operator, () => acceptRisk(hub.open(), name, agreeing()))
 const isAlive = async (token: string) =>
   (await hub.target.request('GET', 'auth/token/lookup-self', { token })).status === 200
 const secretIds = (role: string) => listSecretIds(hub.target.client, 'approle', `${own}-${role}`)
@@ -70,6 +72,7 @@ it('changes nothing in a drill, without confirmation, or when it rejects the req
 it('lists the steps of a revocation and of lifting it in a dry run', async () => {
   expect(await changesOf(hub, 'revoke trading')).toContain('deny all access for team-trading')
   await revoking('trading')
+  await accepting('trading')
   expect(await changesOf(hub, 'revoke trading --lift --at-once')).toMatch(
     /^remove the deny rules for project:trading from/,
   )
@@ -101,6 +104,7 @@ it('blocks a project, including its batch tokens, until it is safe to lift', asy
 
   await expect(lifting('trading')).rejects.toThrow('stolen batch token')
   for (const role of ['team', 'project', 'ci']) await editPolicy(`${role}-trading`, /"safeAt":\d+/, '"safeAt":1')
+  await accepting('trading')
   await lifting('trading')
   await hub.up()
 })
@@ -114,6 +118,7 @@ it('blocks every copy and version of an entry, and lifts revocations individuall
   // The exact-path rule does not match a trailing slash, and each server returns a different error for that path.
   expect(await hub.read('connections/trading/prices/', 'team-trading')).toBeGreaterThan(400)
   expect(await hub.read('connections/trading/broker', 'team-trading')).toMatchObject({ host: 'broker' })
+  await accepting('prices')
   await lifting('prices')
   expect(await hub.read('connections/analytics/prices', 'team-analytics')).toMatchObject({ host: 'prices' })
   expect(await hub.read('connections/shared/logs', 'team-analytics')).toBe(403)

@@ -140,6 +140,18 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     expect(await hub.versions('variable:a')).toHaveLength(1)
   })
 
+  it('restores the other entries, but not one that was revoked', async () => {
+    await reset()
+    await hub.once(airflow, '--delete-gone', setIn((await hub.once(airflow)).errors))
+    const revoked = await hub.plenum(['revoke', 'variable:a', '--yes'], { VAULT_TOKEN: target.token })
+    expect(revoked.status, revoked.errors).toBe(0)
+    expect(await operator('undelete', '--yes')).toMatchObject({
+      status: 1,
+      errors: expect.stringContaining('[value-revoked]'),
+    })
+    expect(await values()).toEqual([undefined, ...asBefore().slice(1)])
+  })
+
   it('missing tables do not count as an empty source', async () => {
     for (const table of ['variable', 'connection']) {
       await airflow.run(`ALTER TABLE ${table} RENAME TO away`)

@@ -245,6 +245,7 @@ describe('an entry that changed in Vault', () => {
     expect((await own.plenum(['revoke', 'broker', '--yes'], { VAULT_TOKEN: target.token })).status).toBe(0)
     expect(await save('planted-newer', 3)).toEqual(['updated', 'planted-newer'])
     expect(await save('planted-typo', 3)).toEqual(['conflict', 'planted-newer'])
+    expect(await save('planted-typo', 3, '--on-conflict', 'airflow-wins')).toEqual(['conflict', 'planted-newer'])
   })
 
   it('is kept when its row is deleted, unless Airflow wins', async () => {

@@ -64,7 +64,7 @@ export const COMPOSE_WITH_REMOTE_VAULT: SetUp = {
       grep -v 'USE_MOCKS\\|PARTNER' .env | sed "s/^JWT_SECRET='/&laptop/" >$laptop/.env
       cd $laptop; ${ADOPT} --skip proof
       ${put('vault.pem', vault.certificate)}sed -i '/^environments:/a\\  ${prod}' plenum.yaml
-      ${login} plenum promote --from dev --to prod --yes --trust
+      ${login} plenum promote --from dev --to prod --yes --share-secrets --trust
       docker compose down -t 0; git add .; ${COMMIT} adopted
       cd $live; git pull -q $laptop`,
     )

@@ -293,6 +293,7 @@ async function promoteMissing(
     dryRun,
     ids: wanted.map(addressOf),
     newest: true,
+    shareSecrets: true,
     skipsHidden: true,
     approve: async () => true,
   }

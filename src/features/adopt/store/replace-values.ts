@@ -30,5 +30,5 @@ function refusalOf({ address, action, cas, returns = [] }: Change, seen: number 
     return { address, text: 'it changed in Vault while this command ran', hint: 'run the command again' }
   if (returns.length === 0) return undefined
   const hint = `to go back on purpose, use ${plenum('restore')}`
-  return { address, text: 'that value was replaced or revoked in this Vault', hint }
+  return { address, text: 'that value was replaced in this Vault', hint }
 }

@@ -14,6 +14,7 @@ import { mapBounded } from '../../../base/concurrency/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { type Entry, isLive } from '../../../core/entries/entry.ts'
 import { readInventory } from '../../../core/entries/inventory.ts'
+import { authoredMount } from '../../../core/runtime/author.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
 import { flattenData, type Hub, NotEditable } from '../../../hub/index.ts'
 import type { Store } from '../../../sources/clean-up/index.ts'
@@ -36,6 +37,7 @@ import {
   isImported,
   needsRow,
   readVersions,
+  requireNoRevokedValue,
   rowStateOf,
   type VaultAccess,
 } from './entry-history.ts'
@@ -91,11 +93,13 @@ export async function draftCurrentValues(project: Project, undo: Undo): Promise<
   const isUpdated = (path: string): boolean => draft.read(path) !== restored.get(path)
   const inventory = await readInventory({ hub: hub.hub, client, signal })
   const adoption = adoptionOf(undo.records)
+  const kv = authoredMount(hub, client, { signal })
   const entries = await mapBounded(
     inventory,
     client.pace,
     async (entry) => [entry, await readVersions(entry, adoption.since, undo)] as const,
   )
+  await mapBounded(entries, client.pace, ([entry, versions]) => requireNoRevokedValue(kv, entry, versions))
   const forRows = entries.filter(([entry]) => isFromPage(entry) || isChangedOutsideFiles(entry, hub.hub, adoption))
   const kept = forRows.length > 0 || inventory.some(isFromRow) ? await undo.readRows() : undefined
   const newRows = (kept?.takesRows ? forRows : [])

@@ -3,8 +3,9 @@ import type { JsonObject } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { type Entry, isLive, versionOf } from '../../../core/entries/entry.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type KvMount, revokedFields } from '../../../core/store/index.ts'
 import { readChangeRecord } from '../../../hub/formats/change-records.ts'
-import { AIRFLOW_SOURCE, followsRow, SYNC_VERSION } from '../../../hub/formats/marks.ts'
+import { AIRFLOW_SOURCE, followsRow, isRevokedVersion, SYNC_VERSION } from '../../../hub/formats/marks.ts'
 import { RENAMED_FROM, SOURCE } from '../../../hub/index.ts'
 import { isSameData, type Store } from '../../../sources/clean-up/index.ts'
 import { readSecret, type VaultClient } from '../../../vault/index.ts'
@@ -30,6 +31,16 @@ export async function readVersions(
   const adopted = stored?.versions.findLast(({ createdAt }) => createdAt <= since) ?? stored?.versions[0]
   const current = isLive(stored) ? await read() : undefined
   return { current, adopted: adopted === stored?.versions.at(-1) ? current : await read(adopted?.version) }
+}
+
+/** No deny rule protects a file or a row. Without a current value, the project gets the adopted one back. */
+export async function requireNoRevokedValue(kv: KvMount, entry: Entry, { current, adopted }: Versions): Promise<void> {
+  const place = { path: entry.path, marks: entry.stored?.customMetadata ?? {} }
+  const data = current ?? adopted
+  const fields = data === undefined ? [] : await revokedFields(kv, place, data)
+  const isRevoked =
+    data === undefined ? isImported(entry) && isRevokedVersion(place.marks, versionOf(entry)) : fields.length > 0
+  if (isRevoked && kv.revocations !== undefined) throw kv.revocations.refusal(entry.path, fields)
 }
 
 /** Whether the entry was saved in Airflow, or synced from its database. */

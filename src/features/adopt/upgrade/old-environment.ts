@@ -63,7 +63,7 @@ export async function findOldEnvironment(
     next: [
       `${compose} up -d --wait openbao`,
       commandLine(`login --admin --password-file ${shellQuote(join(dir, 'openbao/admin.password'))}`, OLD_ENVIRONMENT),
-      `plenum promote --from ${hub.environment} --to ${OLD_ENVIRONMENT} --yes`,
+      `plenum promote --from ${hub.environment} --to ${OLD_ENVIRONMENT} --share-secrets --yes`,
       commandLine('up --yes', OLD_ENVIRONMENT),
     ],
   }

@@ -125,7 +125,7 @@ export async function readOldStore(
   const served = service && (await withOldService(hub, service, (client) => readContent(hub, client, signal)))
   if (served === undefined)
     throw new CommandError('store-vanished', 'the Vault of the old compose environment has no data on this machine', {
-      hint: `restore its backup, or fill it with \`plenum promote --from ${hub.environment} --to compose\`; the values in ${hub.environment} may be outdated`,
+      hint: `restore its backup, or fill it with \`plenum promote --from ${hub.environment} --to compose --share-secrets\`; the values in ${hub.environment} may be outdated`,
     })
   // Adopt kept its undo records in the embedded store.
   const undo = dev?.records.filter(({ path }) => path.startsWith(`${ownFolder(hub.hub)}/undo/`)) ?? []

@@ -29,10 +29,10 @@ export async function promoteCommand(ids: readonly string[], options: PromoteFla
   )
   if (promotion.status === 'unchanged' || promotion.status === 'planned') show(promotion.plan)
   screen.document(promotion)
-  return report(promotion, screen)
+  return report(promotion, ids.length > 0, screen)
 }
 
-function report({ plan, status, verified, failed, left }: Promotion, screen: Screen): number {
+function report({ plan, status, verified, failed, left }: Promotion, isNamed: boolean, screen: Screen): number {
   const entries = (count: number): string => plural(count, 'entry', 'entries')
   if (status === 'declined') {
     screen.say('nothing was changed')
@@ -48,10 +48,16 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
       'run the command again to resume',
       'promotion-unfinished',
     )
-  const held = plan.steps.filter(({ action }) => action === 'conflict' || action === 'blocked').length
+  const count = (...actions: string[]): number => plan.steps.filter(({ action }) => actions.includes(action)).length
+  const [held, skipped] = [count('held'), count('conflict', 'blocked') + (isNamed ? count('skip') : 0)]
   if (held > 0)
-    screen.fail(`skipped ${entries(held)} (in conflict or blocked)`, 'see the plan for the reasons', 'promotion-held')
-  if (held > 0 || status === 'unfinished') return 1
+    screen.fail(
+      `held back ${entries(held)} that would get a secret or loopback host from ${plan.from}`,
+      `to enter values for ${plan.to}, promote in a terminal without --yes. If plenum.yaml or an env file sets the value, add an override. To use the same values, pass --share-secrets`,
+      'promotion-held',
+    )
+  if (skipped > 0) screen.fail(`skipped ${entries(skipped)}`, 'see the plan for the reasons', 'promotion-held')
+  if (held + skipped > 0 || status === 'unfinished') return 1
   return status === 'planned' ? 3 : 0
 }
 

@@ -14,6 +14,7 @@ const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['t
   ['create', '+', 'good', 'to add'],
   ['mark', '=', 'dim', 'metadata only'],
   ['conflict', '!', 'warn', 'in conflict'],
+  ['held', '!', 'warn', 'held back'],
   ['blocked', 'x', 'bad', 'blocked'],
   ['skip', '?', 'dim', 'not promoted'],
   ['unchanged', '', 'dim', 'unchanged'],

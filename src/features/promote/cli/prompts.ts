@@ -23,7 +23,8 @@ export function targetPrompts({ from, to, all = false }: PromoteFlags, screen: S
       return askYesNo(`Enter separate hosts and secrets for ${to}?`, true, screen.io)
     },
     async ask(one) {
-      const question = `${visible(one.field)} of ${titleOf(one)} in ${to} (leave empty to copy from ${from})`
+      const ifEmpty = one.isRequired ? 'hold the entry back' : `copy from ${from}`
+      const question = `${visible(one.field)} of ${titleOf(one)} in ${to} (leave empty to ${ifEmpty})`
       if (one.isSecret) return askSecret(question, screen.io, { hint: NOT_SAVED })
       return sensitive((await askText(question, screen.io)).trim())
     },

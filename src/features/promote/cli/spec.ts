@@ -8,10 +8,10 @@ export const PROMOTE_COMMAND = defineCommand({
   name: 'promote',
   summary: 'Copy entries from one environment to another',
   description:
-    "Shows a plan for copying entries between two Vaults, asks for confirmation, writes the entries and verifies every version. In a terminal, first offers to enter the target's own hosts and secrets. Values are never shown or written to a file. An environment's overrides are preserved, and nothing is deleted. To finish an interrupted promotion, repeat the command.",
+    "Shows a plan for copying entries between two Vaults, asks for confirmation, writes the entries and verifies every version. In a terminal, first offers to enter the target's own hosts and secrets. An entry that would get the source's secret or loopback host is held back. Values are never shown or written to a file. An environment's overrides are preserved, and nothing is deleted. To finish an interrupted promotion, repeat the command.",
   arguments: { '[id...]': 'entries or environment variables to promote (default: all)' },
   options: PROMOTE_OPTIONS,
-  examples: ['plenum promote --from dev --to prod', 'plenum promote --from staging --to prod --newest warehouse'],
+  examples: ['plenum promote --from dev --to prod', 'plenum promote --from staging --to prod warehouse'],
   run: async (options, screen, { id }) => (await commands()).promoteCommand(id, options, screen),
 })
 

@@ -17,7 +17,7 @@ export const REVOKE_OPTIONS = {
     conflicts: ['drill', 'since', 'lift'],
   },
   '--accept': {
-    help: 'ACCEPT THE RISK of what a revoked host or person could read, so that status passes',
+    help: 'ACCEPT THE RISK of using the revoked values again, or of what a revoked host or person could read',
     conflicts: ['drill', 'since', 'lift', 'rotate'],
   },
   ...DRY_RUN,

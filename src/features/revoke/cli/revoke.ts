@@ -5,7 +5,8 @@ import { usageError } from '../../../base/findings/failure.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { liftHint } from '../../../core/credentials/revocation-guards.ts'
 import { type Lifted, liftRevocation, listRevocations, type Revocation } from '../lift.ts'
-import { acceptExposure, type FollowedUp, rotateExposed } from '../follow-up.ts'
+import { acceptRisk } from '../accept.ts'
+import { type FollowedUp, rotateExposed } from '../follow-up.ts'
 import { revoke, type Revoked, type SuspectSecretId } from '../revoke.ts'
 import { acceptHint } from '../../../core/incidents/next-steps.ts'
 import { describeIssuer } from '../../../core/credentials/issuer.ts'
@@ -55,7 +56,7 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
       return lifted.outcome === 'declined' ? declined() : printLifted(lifted, screen)
     }
     if (rotate || accept) {
-      const done = await (accept ? acceptExposure : rotateExposed)(hub, name, how)
+      const done = await (accept ? acceptRisk : rotateExposed)(hub, name, how)
       if (dryRun !== undefined) return dryRun.conclude()
       return done.outcome === 'declined' ? declined() : printFollowUp(done, accept, screen)
     }

@@ -129,6 +129,7 @@ export async function executeDecision(
       if (!(await vault.patchMetadata(path, { ...marks, ...claims }))) return RACED
       const record = await vault.write(path, row.data, 0)
       if (record === false) return RACED
+      if (record === 'revoked') return { kind: 'conflict', what: 'goes-back' }
       await vault.patchMetadata(path, {
         ...recordsPatch(custom, record),
         ...settled(1, row.digest),
@@ -143,6 +144,7 @@ export async function executeDecision(
       if (!(await vault.patchMetadata(path, claimChanges(custom, over, { version, digest: row.digest })))) return RACED
       const record = await vault.write(path, row.data, over)
       if (record === false) return RACED
+      if (record === 'revoked') return { kind: 'conflict', what: 'goes-back' }
       const changes = { ...settled(version, row.digest), ...rowMetadataChanges(row.metadata, custom, hub) }
       await vault.patchMetadata(path, {
         ...recordsPatch(custom, record),

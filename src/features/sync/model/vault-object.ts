@@ -2,6 +2,7 @@
  * An entry's state in Vault, and the Vault requests that sync makes. The rest of this folder accesses Vault only
  * through this interface, so that tests can interrupt sync between any two requests.
  */
+import { CommandError } from '../../../base/findings/failure.ts'
 import { changedFields, withDeletionRecord, writeVersion } from '../../../core/store/index.ts'
 import type { CustomMetadata } from '../../../hub/index.ts'
 import {
@@ -45,11 +46,11 @@ export interface SyncVault {
   /** Updates the entry's custom metadata. Returns false if the entry no longer exists. */
   patchMetadata(path: string, changes: MetadataChanges): Promise<boolean>
   /**
-   * Writes a new version with check-and-set. Returns false if `over` is no longer the latest version. On success,
-   * returns metadata that describes the change. The caller must store that metadata.
+   * Writes a new version with check-and-set. Returns false if `over` is no longer the latest version, and `revoked` if
+   * the data has a revoked value. On success, returns metadata that describes the change, which the caller must store.
    * @throws {VaultError}
    */
-  write(path: string, data: SecretData, over: number): Promise<CustomMetadata | false>
+  write(path: string, data: SecretData, over: number): Promise<CustomMetadata | false | 'revoked'>
   /** Deletes a version. Returns metadata that describes the deletion, which the caller must store. */
   deleteVersion(path: string, version: number): Promise<CustomMetadata>
 }
@@ -84,6 +85,7 @@ export function vaultOf(
         return (await writeVersion(kv, { path, version: over, marks: {} }, { kind: 'put', data, fields })).unsaved ?? {}
       } catch (error) {
         if (error instanceof VaultError && error.code === 'vault-cas-mismatch') return false
+        if (error instanceof CommandError && error.code === 'value-revoked') return 'revoked'
         throw error
       }
     },
