@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { readAuditLog } from './place.mjs'
 
 const HUB = `version: 1
 hub: bench
@@ -47,7 +48,7 @@ export function access({ quick, objects, note, print }) {
   const lines = objects ?? (quick ? 1_000_000 : 10_000_000)
   const cwd = mkdtempSync(join(tmpdir(), 'plenum-bench-access-'))
   const [log, usage] = [join(cwd, 'audit.log'), join(cwd, 'usage.json')]
-  const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: join(cwd, 'config'), BENCH_USAGE: usage }
+  const env = { PATH: process.env.PATH, HOME: join(cwd, 'home'), BENCH_USAGE: usage }
   const plenum = (args, node = []) =>
     timed(process.execPath, [...node, join(import.meta.dirname, '../dist/cli/main.js'), ...args], { cwd, env })
   const row = (name, seconds, peak) =>
@@ -56,7 +57,7 @@ export function access({ quick, objects, note, print }) {
   try {
     plenum(['up', '--detach', '--port', '0', '--yes'])
     note(`writing a log of ${lines} lines`)
-    writeLog(log, readFileSync(join(cwd, '.plenum/audit.log'), 'utf8'), lines)
+    writeLog(log, readAuditLog(env.HOME), lines)
     const seconds = plenum(
       ['access', 'review', '--audit-log', log],
       ['--import', join(import.meta.dirname, 'usage.mjs')],

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { Client } from 'undici'
-import { newPlace, PLENUM } from './place.mjs'
+import { newPlace, PLENUM, readAuditLog } from './place.mjs'
 import { freePort } from './servers.mjs'
 
 const AIRFLOW = [join(import.meta.dirname, '../.cache/airflow-3.4/bin/python'), '-m', 'airflow']
@@ -114,7 +114,7 @@ async function countRequests({ cwd, run, start }, { settings, tasks, startAgent,
     await until('all tasks to finish', () => readdirSync(done).length === tasks, 180 + tasks * 10)
     const seconds = Math.round((Date.now() - began) / 1000)
     await stop()
-    const paths = readFileSync(join(cwd, '.plenum/audit.log'), 'utf8')
+    const paths = readAuditLog(cwd)
       .split('\n')
       .slice(0, -1)
       .map((line) => JSON.parse(line))

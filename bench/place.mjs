@@ -1,7 +1,7 @@
 /** A working folder with an embedded server, for the benchmarks that run a real Airflow. */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
@@ -28,4 +28,10 @@ export function newPlace() {
     rmSync(cwd, { recursive: true })
   }
   return { cwd, run, start, close }
+}
+
+/** Reads the audit log of the only embedded store in a home folder. */
+export function readAuditLog(home) {
+  const stores = join(home, '.local/share/plenum/stores')
+  return readFileSync(join(stores, readdirSync(stores)[0], 'audit.log'), 'utf8')
 }

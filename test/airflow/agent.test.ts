@@ -17,6 +17,7 @@ import { AIRFLOW_LINES, type AirflowLine, environmentOf, pythonOf } from './airf
 import { startChild, until } from './child.helper.ts'
 import { composeServices, NO_COMPOSE, runInService } from './compose.helper.ts'
 import { hubFolder } from './hub.helper.ts'
+import { storesOf } from '../support/stores.helper.ts'
 
 /**
  * The minimum length of the outage. It also lasts until the agent has tried to connect three times and each Airflow has
@@ -68,7 +69,7 @@ it('fails no task and serves no wrong value while Vault is down', { timeout: 600
   await expect.poll(() => agent.said(), { timeout: 60_000 }).toContain('serving plenum-night-airflow')
   const airflows = await Promise.all(AIRFLOW_LINES.map((line) => startDags(line, join(hub.folder, line), settings)))
 
-  const vault = JSON.parse(readFileSync(join(hub.folder, '.plenum/server.json'), 'utf8'))
+  const vault = JSON.parse(readFileSync(join(storesOf(hub.folder, hub.env), 'server.json'), 'utf8'))
   const vaultPort = new URL(vault.address).port
   process.kill(vault.pid, 'SIGKILL')
   const outage = wait(OUTAGE_MS)

@@ -9,12 +9,13 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { AIRFLOW_LINES, type AirflowLine, inTurn, pythonOf, type Ran, run } from './airflow.helper.ts'
 import { hubFolder } from './hub.helper.ts'
+import { storesOf } from '../support/stores.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-example-'))
 const hub = join(work, 'hub')
-const { plenum } = hubFolder(hub)
-const auditLog = join(hub, '.plenum/audit.log')
+const { plenum, env: folders } = hubFolder(hub)
+const auditLog = () => join(storesOf(hub, folders), 'audit.log')
 
 const CONNECTIONS = [
   'project_analytics_warehouse',
@@ -87,7 +88,7 @@ interface AuditEntry {
 }
 
 const auditEntries = (): AuditEntry[] =>
-  readFileSync(auditLog, 'utf8')
+  readFileSync(auditLog(), 'utf8')
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as AuditEntry)
@@ -169,7 +170,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s with the settings of plenum up', (line)
 
 describe('the audit log', () => {
   it('contains no plaintext values', () => {
-    const log = readFileSync(auditLog, 'utf8')
+    const log = readFileSync(auditLog(), 'utf8')
     const values = readFileSync(join(hub, '.env.example'), 'utf8')
       .split('\n')
       .filter((line) => /^[A-Z_]+=/.test(line))

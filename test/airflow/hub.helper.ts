@@ -8,6 +8,7 @@ import { sensitive } from '../../src/base/sensitive/index.ts'
 import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
 import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
 import type { Ran } from './airflow.helper.ts'
+import { storesOf } from '../support/stores.helper.ts'
 
 export interface HubFolder {
   readonly folder: string
@@ -47,7 +48,7 @@ export function hubFolder(folder: string): HubFolder {
     up: () => succeed('up', '--detach', '--port', '0'),
     down: () => succeed('down'),
     operator() {
-      const server = JSON.parse(readFileSync(join(folder, '.plenum/server.json'), 'utf8')) as Record<string, unknown>
+      const server = JSON.parse(readFileSync(join(storesOf(folder, env), 'server.json'), 'utf8')) as Record<string, unknown>
       const credentials = join(env.XDG_CONFIG_HOME, 'plenum/credentials', String(server['storeId']), 'operator')
       const credential = (name: string): string => readFileSync(join(credentials, name), 'utf8').trim()
       return new VaultClient({

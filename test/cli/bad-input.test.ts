@@ -101,9 +101,9 @@ describe('a store that cannot be opened', () => {
     },
     {
       name: 'the audit log path is a folder',
-      spoil: ({ run }) => {
-        rmSync(join(run, 'audit.log'))
-        mkdirSync(join(run, 'audit.log'))
+      spoil: ({ data }) => {
+        rmSync(join(data, 'audit.log'))
+        mkdirSync(join(data, 'audit.log'))
       },
       message: /cannot open the audit log .*\n +check that .*the server rejects requests that it cannot audit/,
       opened: true,
@@ -111,7 +111,7 @@ describe('a store that cannot be opened', () => {
     {
       name: 'the store was copied without its key',
       spoil: ({ unseal }) => rmSync(unseal, { recursive: true }),
-      message: /key file .* not found.*\n +if you copied `\.plenum` from another machine/,
+      message: /key file .* not found.*\n +put the key back/,
     },
     {
       name: 'the key file is readable by other users',
@@ -140,7 +140,7 @@ describe('a store that cannot be opened', () => {
     expectRefusal(await plenum(place, UP), { message })
     // A store that was opened may have changed.
     if (!opened) expect(digest(dirname(place.hub))).toBe(before)
-    expect(existsSync(join(place.run, 'server.json'))).toBe(false)
+    expect(existsSync(join(place.data, 'server.json'))).toBe(false)
   })
 
   it('because another process has locked it', async () => {
@@ -175,12 +175,12 @@ describe('a store that cannot be opened', () => {
     }
   })
 
-  it('opens after its folder was moved, and writes the audit log in the new location', async () => {
+  it('opens after its folder was moved, and continues its audit log', async () => {
     const place = goodPlace()
-    const moved = newPlace()
+    const [{ data }, moved] = [place, newPlace()]
     rmSync(moved.hub, { recursive: true })
     renameSync(place.hub, moved.hub)
-    const audited = () => statSync(join(moved.run, 'audit.log')).size
+    const audited = () => statSync(join(data, 'audit.log')).size
     const before = audited()
     const theirs = { ...moved, home: place.home }
     expect(await plenum(theirs, [...UP, '--detach'])).toMatchObject({ status: 0, stderr: '' })
@@ -214,7 +214,7 @@ describe('a server', () => {
     } finally {
       other.close()
     }
-    expect(existsSync(join(place.run, 'server.json'))).toBe(false)
+    expect(existsSync(join(place.data, 'server.json'))).toBe(false)
   })
 
   it("is not mistaken for the server of a copy of its hub's folder", async () => {
@@ -224,32 +224,26 @@ describe('a server', () => {
       const copy = newPlace()
       cpSync(place.hub, copy.hub, { recursive: true })
       const theirs = { ...copy, home: place.home }
-      expectRefusal(await plenum(theirs, ['verify']), { message: /is not running/ })
-      expect((await plenum(theirs, ['down'])).stderr).toBe('not running\n')
+      for (const command of ['verify', 'down'])
+        expectRefusal(await plenum(theirs, [command]), { message: /store-untrusted/ })
       expect((await plenum(place, ['plan'])).stdout).toMatch(/^no changes/)
     } finally {
       expect((await plenum(place, ['down', '-q'])).status).toBe(0)
     }
   })
 
-  it('is reported by `down` after its folder has moved', async () => {
+  it('is stopped by `down` after its folder has moved', async () => {
     const place = goodPlace()
     expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0 })
-    const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
     const moved = { ...place, hub: `${place.hub}-moved` }
     renameSync(place.hub, moved.hub)
-    try {
-      expect(await plenum(moved, ['down'])).toMatchObject({ status: 1, stderr: expect.stringContaining(`kill ${pid}`) })
-    } finally {
-      renameSync(moved.hub, place.hub)
-      expect((await plenum(place, ['down'])).stderr).toContain('stopped')
-    }
+    expect(await plenum(moved, ['down'])).toMatchObject({ status: 0, stderr: expect.stringContaining('stopped') })
   })
 
   it('counts as not running when its server.json is corrupt', async () => {
     const place = goodPlace()
     for (const text of ['', '{"pid":', JSON.stringify({ pid: process.pid, address: 'nowhere', storeId: 'x' })]) {
-      writeFileSync(join(place.run, 'server.json'), text)
+      writeFileSync(join(place.data, 'server.json'), text)
       expectRefusal(await plenum(place, ['verify']), { message: /is not running/ })
       expect((await plenum(place, ['down'])).stderr).toBe('not running\n')
     }

@@ -110,7 +110,7 @@ describe('an external entry that is missing from Vault', () => {
       await follow(place, [['import', 'env-file', 'team.env']])
       expect((await plenum(place, ['verify'])).status).toBe(0)
     })
-    rmSync(place.run, { recursive: true })
+    for (const folder of [place.data, place.run]) rmSync(folder, { recursive: true })
     write(place, place.name, 'team_key: { env: TEAM_KEY }')
     const own = { env: { TEAM_KEY: 'mine' } }
     expect(await plenum(place, [...UP, '--detach'], own)).toMatchObject({ status: 0, stderr: '' })

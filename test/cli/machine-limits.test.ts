@@ -64,7 +64,7 @@ describe('fails cleanly when the user may not', () => {
     },
     {
       name: 'write the audit file',
-      forbid: ({ run }) => chownSync(join(run, 'audit.log'), 0, 0),
+      forbid: ({ data }) => chownSync(join(data, 'audit.log'), 0, 0),
       message: /cannot open the audit log .*EACCES.*\n +check that .*the server rejects requests that it cannot audit/,
     },
     {
@@ -98,7 +98,7 @@ describe('fails cleanly when the user may not', () => {
     expectRefusal(await plenum(place, args, { uid: OTHER_USER }), { message })
     // A new store may already have created its folder and the file that identifies its owner, but nothing else.
     expect(files() - before).toBeLessThan(8)
-    expect(existsSync(join(place.run, 'server.json'))).toBe(false)
+    expect(existsSync(join(place.data, 'server.json'))).toBe(false)
   })
 })
 

@@ -87,7 +87,7 @@ describe('a store whose server is not running', () => {
     expect(await look('--check')).toEqual({ status: 0, stdout: '', stderr: arrived })
     const after = filesOf(place)
     const changed = [...after].flatMap(([path, text]) => (before.get(path) === text ? [] : [path]))
-    expect(changed).toEqual([join(place.run, 'audit.log')])
+    expect(changed).toEqual([join(place.data, 'audit.log')])
     expect(after.size).toBe(before.size)
     writeFileSync(join(place.hub, '.env'), 'TRADING_KEY=planted-other\n')
     const differs = await look('--check')

@@ -24,6 +24,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
+import { storesOf } from '../support/stores.helper.ts'
 
 const folder = join(import.meta.dirname, 'transcripts')
 const UPDATE = process.env.PLENUM_UPDATE_TRANSCRIPTS === '1'
@@ -113,6 +114,8 @@ function pattern(lines: readonly string[]): RegExp {
 }
 
 const config = (place: string): string => join(place, '.home/config')
+const serverFile = (place: string): string =>
+  join(storesOf(place, { HOME: join(place, '.home'), XDG_CONFIG_HOME: config(place) }), 'server.json')
 
 function plenum(place: string, args: readonly string[], env: Readonly<Record<string, string>> = {}, input = '') {
   return runPlenum(args, {
@@ -123,7 +126,7 @@ function plenum(place: string, args: readonly string[], env: Readonly<Record<str
 }
 
 async function put(place: string, { path, data }: Put): Promise<void> {
-  const { address, storeId } = JSON.parse(readFileSync(join(place, '.plenum/server.json'), 'utf8')) as {
+  const { address, storeId } = JSON.parse(readFileSync(serverFile(place), 'utf8')) as {
     readonly address: string
     readonly storeId: string
   }
@@ -192,7 +195,7 @@ describe('transcripts', () => {
         for (const command of commands) await play(command, name, place, lines)
         if (UPDATE) writeFileSync(join(folder, name), lines.filter((line) => line !== undefined).join('\n'))
       } finally {
-        if (existsSync(join(place, '.plenum/server.json'))) await plenum(place, ['down'])
+        if (existsSync(serverFile(place))) await plenum(place, ['down'])
       }
     },
     120_000,

@@ -28,7 +28,7 @@ describe('plenum up in a clone', () => {
       echo kanary-new | plenum set gate_token value --yes
       cp -a .plenum ../unmoved; cp .env ../dotenv
       XDG_CONFIG_HOME=$HOME/other XDG_DATA_HOME=$HOME/other-data; export XDG_CONFIG_HOME XDG_DATA_HOME
-      cp -a ../.config ../other
+      cp -a ../.config ../other; cp -a ../.local/share ../other-data; rm -r ../other/plenum/hubs
       plenum adopt --vault service --yes --allow-dirty --skip database --skip proof; ${COMMIT}
       plenum down; rm -r .plenum; mv ../unmoved .plenum`)
   })
@@ -37,7 +37,7 @@ describe('plenum up in a clone', () => {
   it('carries over the old store after a teammate moved the project', async () => {
     expect(await up('AIRFLOW_VAR_GATE_TOKEN=kanary-ci plenum up')).toMatchObject({
       code: 0,
-      from: { gate_token: expect.stringContaining('.plenum/vault') },
+      from: { gate_token: expect.stringMatching(/stores\/folder-\w+\/vault/) },
     })
     expect(await output('plenum show gate_token --reveal value')).toBe('kanary-new')
   })

@@ -11,6 +11,7 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { runUv } from '../../scripts/python.mjs'
 import { readFields, VaultClient } from '../../src/vault/index.ts'
+import { storesOf } from '../support/stores.helper.ts'
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum install '))
@@ -114,7 +115,7 @@ describe('a clean machine', () => {
     await plenum('import', 'env-file', '.env', '--project', 'trading', '--port', '0', '--yes')
     await plenum('up', '--detach', '--port', '0')
     try {
-      expect(await readAsProject(hub)).toEqual({ EXCHANGE_KEY: VALUE })
+      expect(await readAsProject(hub, env)).toEqual({ EXCHANGE_KEY: VALUE })
     } finally {
       // Retry, because on a very busy machine a server that responds too slowly is reported as not running.
       await vi.waitFor(async () => expect((await plenum('down')).stderr).toContain('stopped'), { timeout: 60_000 })
@@ -123,10 +124,10 @@ describe('a clean machine', () => {
   })
 })
 
-async function readAsProject(hub: string): Promise<unknown> {
+async function readAsProject(hub: string, env: NodeJS.ProcessEnv): Promise<unknown> {
   const credential = (name: string): string =>
     readFileSync(join(hub, '.plenum/credentials/dev/project-trading', name), 'utf8').trim()
-  const { address } = JSON.parse(readFileSync(join(hub, '.plenum/server.json'), 'utf8'))
+  const { address } = JSON.parse(readFileSync(join(storesOf(hub, env), 'server.json'), 'utf8'))
   const client = new VaultClient({ address, roleId: credential('role_id'), secretId: credential('secret_id') })
   try {
     return await readFields(client, 'secret', 'projects/trading/env', ['EXCHANGE_KEY'])

@@ -1,12 +1,11 @@
 /** The steps that depend on git history: applying an older branch, `ci apply` and `run`. */
-import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { freePort } from '../ports.helper.ts'
 import { Checkout } from './checkout.helper.ts'
 import { type Declaration, entriesOf, type Fields, without } from './hub.helper.ts'
 import { requireNone } from './invariants.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
 import { applying, dropsSecret, mustSucceed } from './value-steps.helper.ts'
+import { reservePort } from '../support/stores.helper.ts'
 
 /** The entry whose password is generated, and therefore exists only in Vault. */
 const GENERATED = 'prices'
@@ -148,8 +147,7 @@ async function runTask({ world, choose, note }: Context): Promise<Action[]> {
     projects: { trading: { connections: { [GENERATED]: prices } } },
   }
   for (const declaration of [earlier(main, 'entry'), earlier(main, 'password'), main]) laptop.commit(declaration)
-  mkdirSync(join(laptop.folder, '.plenum'), { mode: 0o700 })
-  laptop.write('.plenum/port', `${await freePort()}\n`)
+  reservePort(laptop.folder, { HOME: laptop.folder }, await freePort())
   laptop.write('task.mjs', TASK)
   return [{ ...on('main'), isPreparation: true }, action]
 }

@@ -14,7 +14,7 @@ export const work: string = mkdtempSync(join(tmpdir(), 'plenum-adopt-'))
 /** Isolates a test file from the user's Vault, configuration and Python. Call it at the top of the file. */
 export function useProjects(): void {
   useFolder(work)
-  vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config'))
+  vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config')).stubEnv('XDG_DATA_HOME', join(work, '.local/share'))
   for (const name of ['VAULT_ADDR', 'VAULT_TOKEN', 'VIRTUAL_ENV', 'CONDA_PREFIX']) vi.stubEnv(name, undefined)
   const folders = (process.env['PATH'] ?? '').split(delimiter)
   vi.stubEnv('PATH', folders.filter((folder) => !existsSync(join(folder, 'airflow'))).join(delimiter))

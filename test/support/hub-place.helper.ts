@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { beforeAll, expect } from 'vitest'
 import { useFolder } from './folder.helper.ts'
+import { allowCopy, storesOf } from './stores.helper.ts'
 import { type Ran, runPlenum, startPlenum } from './plenum.helper.ts'
 
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-bad-'))
@@ -37,6 +38,8 @@ const SECRET = 'planted-trading-key'
 export interface Place {
   readonly hub: string
   readonly run: string
+  /** The folder of the hub's embedded stores. */
+  readonly data: string
   readonly vault: string
   readonly home: string
   readonly unseal: string
@@ -45,8 +48,18 @@ export interface Place {
 function placeAt(folder: string): Place {
   const hub = join(folder, 'hub')
   const home = join(folder, 'home')
-  const run = join(hub, '.plenum')
-  return { hub, run, vault: join(run, 'vault'), home, unseal: join(home, 'config/plenum/unseal') }
+  return {
+    hub,
+    run: join(hub, '.plenum'),
+    get data() {
+      return storesOf(hub, foldersOf(this))
+    },
+    get vault() {
+      return join(this.data, 'vault')
+    },
+    home,
+    unseal: join(home, 'config/plenum/unseal'),
+  }
 }
 
 let made = 0
@@ -115,6 +128,7 @@ export function goodPlace(): Place {
   if (good === undefined) throw new Error('useGoodPlace has not run')
   const place = newPlace()
   cpSync(dirname(good.hub), dirname(place.hub), { recursive: true })
+  allowCopy(place.hub, foldersOf(place))
   return place
 }
 

@@ -35,23 +35,22 @@ export const STORE = {
   },
   'store-vanished': {
     happened:
-      'the store for this environment is missing from this machine. For the OpenBao service, missing data or a missing key is always an error. For the embedded server, Plenum usually only warns. It reports an error if `plenum.yaml` sets `store` and declares entries whose values existed only in the missing data',
+      'the store for this environment is missing from this machine. For the OpenBao service, missing data or a missing key is always an error. For the embedded server, it is an error if `plenum.yaml` declares entries whose values existed only in the missing data',
     fix: '[restore a backup](../operate/backup.md#restore-an-embedded-store), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
     happened:
-      '`XDG_DATA_HOME` or the `store` setting in `plenum.yaml` has changed, but the data is still in the old location',
-    fix: 'set `XDG_DATA_HOME` or `store` back to its previous value, or [move the files](cli.md#rename-a-store-or-move-it-back). To start with an empty store, run `plenum init --new-store`',
+      '`XDG_DATA_HOME` or the `store` setting in `plenum.yaml` has changed, or a new clone has replaced the folder, and the data is still in the old location',
+    fix: 'set `XDG_DATA_HOME` or `store` back to its previous value, or [point the folder to its store](cli.md#rename-or-reconnect-a-store). To start with an empty store, run `plenum init --new-store`',
   },
   'store-untrusted': {
     happened:
-      'Plenum did not open a named store or the store of the OpenBao service, because that store was created for a `plenum.yaml` in another folder',
-    fix: 'if both folders contain the same hub, run `plenum up` to [share the store](cli.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name, or run `plenum init --new-store` for the service',
+      'Plenum did not open an embedded store or the store of the OpenBao service, because that store was created for a `plenum.yaml` in another folder',
+    fix: 'if both folders contain the same hub, run `plenum up` to [share the store](cli.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name or delete `.plenum/store`, or run `plenum init --new-store` for the service',
   },
   'store-unmoved': {
-    happened:
-      'warning: the `store` setting in `plenum.yaml` names a new location for the data, but the data has not been moved yet. Plenum still uses the `.plenum` folder',
-    fix: 'stop the server, then run `plenum init` to move the data',
+    happened: 'the embedded stores must leave `.plenum` before a server starts, but one is in use, or the destination exists',
+    fix: 'stop the servers of all embedded environments (`vault/server.lock` names the process), or set `store` in `plenum.yaml` to an unused name',
   },
   'store-foreign': {
     happened: 'the data folder contains files that do not belong to a store. Plenum did not change them',
@@ -114,8 +113,9 @@ export const STORE = {
   'key-file-missing': {
     happened:
       "the store's unseal key is missing from the configuration folder, and the store cannot be opened without it",
-    fix: 'for `plenum backup restore`, pass your copy of the key with `--seal`. If you copied `.plenum` from another machine, copy the key too. To start over, delete `.plenum` (all secrets in it will be lost)',
-    hint: 'if you copied `.plenum` from another machine, copy the key too; to start over, delete `.plenum` (all secrets in it will be lost)',
+    fix: 'put the key back, or [restore a backup](../operate/backup.md#restore-a-laptop). For a backup that lacks its key, pass your copy with `--seal`. To start over, delete the store, and run `plenum init --new-store`',
+    hint: (): string =>
+      `put the key back, or run ${plenum('backup restore --from LOCATION --identity KEY_FILE --overwrite')}`,
   },
   'key-file-wrong-store': {
     happened: 'the key file belongs to another store',

@@ -1,6 +1,6 @@
 /**
- * Small JSON files with backup state. They are stored in `.plenum`, or next to the embedded store if plenum.yaml sets
- * `store`. Each environment has one file of each kind. The files contain no secrets.
+ * Small JSON files with backup state. They are stored in `.plenum`, or next to a local Vault's store.
+ * Each environment has one file of each kind. The files contain no secrets.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -3,7 +3,7 @@
  *
  * - `plenum/HUB/revocation-log` in Vault: the events that were applied to this Vault. Every snapshot includes it.
  * - `HUB.ENV.revocations.json` next to the backups: all events. This copy survives the loss of Vault and the machine.
- * - `.plenum/revocations.ENV.json`: this machine's events, for users who cannot write the other two copies.
+ * - `revocations.ENV.json`: this machine's events, for users who cannot write the other two copies.
  *
  * Invariant: an event is added to Vault's copy only together with the change that it describes. After a restore,
  * Vault's copy therefore lacks exactly the events that happened after the backup. No timestamps need to be compared.

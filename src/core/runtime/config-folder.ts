@@ -14,7 +14,7 @@
  *     shell.key                                    signs the values put into a shell (0600), see delivered.ts
  *     services/                                    the compose service's keys and records, see service/store.ts
  *
- * A copy of `.plenum` alone cannot be decrypted, and this folder alone contains keys but no store.
+ * A copy of a store alone cannot be decrypted, and this folder alone contains keys but no store.
  */
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
@@ -28,10 +28,7 @@ export interface ConfigFolder {
   readonly path: string
   readonly trusted: string
   readonly knownStores: string
-  /**
-   * The folder for stores that are configured with `store: NAME`. It is in the user's data folder, separate from the
-   * unseal keys.
-   */
+  /** The embedded stores, in the user's data folder, separate from the unseal keys. */
   readonly namedStores: string
   readonly serviceKeys: string
   /** The compose service's stores, in the user's data folder. */

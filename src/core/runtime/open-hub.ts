@@ -136,15 +136,17 @@ export function openHubText(
   if (result.kind === 'errors') throw new ProblemsError(result.errors.map(problemOf))
   const config = configFolder({ env: env.all() })
   const loaded = withSeparateStore(result.hub, config)
-  const data = locateStores({ hub: loaded, config }).folder
-  const stores = findStores(data, embeddedOf(loaded))
+  const location = locateStores({ hub: loaded, config })
+  // This command or another may move the stores while the hub is open.
+  const data = (): string => (location.kind === 'unmoved' ? locateStores({ hub: loaded, config }) : location).folder
+  const stores = findStores(data(), embeddedOf(loaded))
   const run = withWriterOutside(runFolder(folder, environment, stores.first, data), config, folder)
   const isFormerDev = environment === 'dev' && stores.first === 'dev' && hasStore(run.home)
   const hub = isFormerDev ? withDev(loaded, observer) : loaded
   if (typeof references === 'object') requireProject(hub, references.project)
   const target = hub.environments.get(environment)
   if (target === undefined) throw unknownEnvironment(hub, environment)
-  const hasMixedHistory = target.kind === 'embedded' && isMixed(data, stores, environment)
+  const hasMixedHistory = target.kind === 'embedded' && isMixed(data(), stores, environment)
   const served = findServed({ hub, config })
   const open = withImpliedBackend({
     hub,
@@ -185,7 +187,7 @@ const DECLARE_DEV = 'add  dev: { vault: embedded }  under environments'
 
 /** Returns the folders of another environment of the same hub. */
 export function runOf({ hub, stores, run }: Pick<OpenHub, 'hub' | 'stores' | 'run'>, environment: string): RunFolder {
-  return runFolder(hub.folder, environment, stores.first, run.data)
+  return runFolder(hub.folder, environment, stores.first, () => run.data)
 }
 
 /**
@@ -242,9 +244,9 @@ export function findRun(options: HubOptions): RunFolder {
   if (hub?.environments.get(environment)?.kind !== 'remote') requireStoreConsent(owner)
   const data = locateStores(owner).folder
   const { first } = findStores(data, hub === undefined ? [] : embeddedOf(hub))
-  const run = runFolder(folder, environment, first, data)
+  const run = runFolder(folder, environment, first, () => data)
   if (hub?.environments.has(environment) ?? existsSync(run.home)) return run
-  if (environment === 'dev') return runFolder(folder, first, first, data)
+  if (environment === 'dev') return runFolder(folder, first, first, () => data)
   if (hub !== undefined) throw unknownEnvironment(hub, environment)
   return run
 }

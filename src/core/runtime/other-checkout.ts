@@ -16,7 +16,7 @@ export function openCheckout(open: OpenHub, folder: string): OpenHub | undefined
 /** Whether that checkout may already use this hub's named store. Asking for its values is then consent to share it. */
 export function hasSameStore(open: OpenHub, folder: string): boolean {
   const other = open.target.kind === 'embedded' ? openCheckout(open, folder) : undefined
-  return other !== undefined && other.hub.store === open.hub.store && locateStores(other).kind === 'named'
+  return other !== undefined && locateStores(other).folder === locateStores(open).named
 }
 
 /**
@@ -24,13 +24,13 @@ export function hasSameStore(open: OpenHub, folder: string): boolean {
  * separate store, and returns the hub with that.
  */
 export function separateIfGiven(open: OpenHub, file: string | undefined, observer: Observer): OpenHub {
-  const location = open.target.kind === 'embedded' ? locateStores(open) : undefined
+  const location = open.target.kind === 'embedded' && open.hub.store !== undefined ? locateStores(open) : undefined
   const isFile = file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() === true
   if (location?.kind !== 'untrusted' || !isFile) return open
   const path = createSeparateStore(open)
   warn(
     observer,
-    `${describeUntrusted(open.config, location.name)}, so this folder gets a separate store`,
+    `${describeUntrusted(open, location.name)}, so this folder gets a separate store`,
     `to share that store instead, run ${plenum('down')}, delete ${path}, and run ${plenum('up --trust')}`,
   )
   return reopenHub(open, 'by-project')
@@ -39,7 +39,8 @@ export function separateIfGiven(open: OpenHub, file: string | undefined, observe
 /** Whether the hub is in a linked git worktree, and its local Vault is not the main checkout's. */
 export function hasWorktreeStore(open: OpenHub): boolean {
   const { hub, target, env } = open
-  if (target.kind === 'remote' || (target.kind === 'embedded' && locateStores(open).kind === 'named')) return false
+  const isShared = target.kind === 'embedded' && hub.store !== undefined && locateStores(open).kind === 'named'
+  if (target.kind === 'remote' || isShared) return false
   const folder = git('rev-parse', ['--absolute-git-dir'], { cwd: hub.folder, env: env.all() }).stdout?.toString()
   return folder !== undefined && existsSync(resolve(folder.trimEnd(), 'commondir'))
 }

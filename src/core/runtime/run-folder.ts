@@ -3,6 +3,17 @@
  *
  *   .plenum/
  *     .gitignore                     contains `*`, so git ignores the whole folder
+ *     store                          the name of the embedded store, if plenum.yaml has no `store`
+ *     removed/                       the files that declared entries deleted by `plenum remove`; no secrets
+ *     *.<env>.json                   backup destinations, the revocation log, an unfinished restore; see core/backups
+ *     airflow.env                    Airflow's settings for environment dev; no secrets
+ *     airflow.<env>.env              Airflow's settings for each other environment
+ *     compose/                       what the committed compose file refers to, see compose-links.ts
+ *     credentials/<env>/<role>/      role_id, secret_id, ca.pem (0600); for airflow also backend_kwargs.json, for a project service.json
+ *
+ * The embedded environments keep their files, including `removed/` and `*.<env>.json`, outside the work tree:
+ *
+ *   stores/<name>/                   in the user's data folder, see store-location.ts
  *     stores.json                    maps environments to stores, see stores.ts
  *     vault/                         the embedded server's encrypted store; its key is stored elsewhere
  *     audit.log                      the embedded server's audit log
@@ -11,15 +22,6 @@
  *     port                           the embedded server's port, as written to Airflow's settings
  *     started-by                     whether `plenum run` or `plenum up` starts the server, see on-demand.ts
  *     environments/<env>/            the six items from vault/ to started-by, for each other embedded environment
- *     removed/                       the files that declared entries deleted by `plenum remove`; no secrets
- *     *.<env>.json                   backup destinations, the revocation log, an unfinished restore; see core/backups
- *     airflow.env                    Airflow's settings for environment dev; no secrets
- *     airflow.<env>.env              Airflow's settings for each other environment
- *     compose/                       what the committed compose file refers to, see compose-links.ts
- *     credentials/<env>/<role>/      role_id, secret_id, ca.pem (0600); for airflow also backend_kwargs.json, for a project service.json
- *
- * If plenum.yaml sets `store`, the files of the embedded environments are in another folder (store-location.ts). Only
- * the settings and credentials stay here, and `plenum up` can regenerate those.
  *
  * Folders have mode 0700 and files 0600, regardless of the umask.
  */
@@ -30,9 +32,10 @@ import { type CredentialFiles, credentialFiles } from './credential-files.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { MAX_RECORD_SIZE, readStoredText } from '../../base/text/index.ts'
 
+/** The paths from `data` to `portFile` change when the stores leave `.plenum`. A copy made by spreading does not. */
 export interface RunFolder {
   readonly path: string
-  /** The folder of the hub's embedded stores: `path`, or the folder selected by the `store` setting. */
+  /** The folder of the hub's embedded stores. */
   readonly data: string
   /** The folder of this environment's embedded server, with its store, logs and `server.json`. */
   readonly home: string
@@ -50,19 +53,33 @@ export function runFolder(
   hubFolder: string,
   environment: string,
   first: string,
-  data: string = runPath(hubFolder),
+  data: () => string = () => runPath(hubFolder),
 ): RunFolder {
   const path = runPath(hubFolder)
-  const home = environment === first ? data : join(data, 'environments', environment)
+  const home = (): string => (environment === first ? data() : join(data(), 'environments', environment))
   return {
     path,
-    data,
-    home,
-    vault: join(home, 'vault'),
-    auditLog: join(home, 'audit.log'),
-    serverFile: join(home, 'server.json'),
-    serverLog: join(home, 'server.log'),
-    portFile: join(home, 'port'),
+    get data() {
+      return data()
+    },
+    get home() {
+      return home()
+    },
+    get vault() {
+      return join(home(), 'vault')
+    },
+    get auditLog() {
+      return join(home(), 'audit.log')
+    },
+    get serverFile() {
+      return join(home(), 'server.json')
+    },
+    get serverLog() {
+      return join(home(), 'server.log')
+    },
+    get portFile() {
+      return join(home(), 'port')
+    },
     airflowEnv: (name) => join(path, name === 'dev' ? 'airflow.env' : `airflow.${name}.env`),
     credentials: (name, role) => credentialFiles(join(path, 'credentials', name, role)),
   }
@@ -80,7 +97,7 @@ export function prepareRunFolder(folder: Pick<RunFolder, 'path'>): void {
 
 /**
  * Adds `.plenum` to Docker's ignore files and returns the files that changed. Docker does not read `.gitignore`, so
- * `COPY . .` would otherwise put the store and all credentials into the image. With `always`, writes `.dockerignore`
+ * `COPY . .` would otherwise put all credentials into the image. With `always`, writes `.dockerignore`
  * even if there is no Dockerfile yet.
  */
 export function keepOutOfImages(hubFolder: string, always = false, dryRun = false): string[] {

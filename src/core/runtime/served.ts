@@ -65,13 +65,13 @@ export function outsideFolder(config: ConfigFolder, hubFolder: string): string {
 
 /** Keeps the writing login away from containers that mount the checkout. */
 export function withWriterOutside(run: RunFolder, config: ConfigFolder, hubFolder: string): RunFolder {
-  return {
-    ...run,
-    credentials: (environment, role) =>
+  const inside = run.credentials.bind(run)
+  return Object.assign(run, {
+    credentials: (environment: string, role: string) =>
       role === WRITER
         ? credentialFiles(join(outsideFolder(config, hubFolder), WRITER, environment))
-        : run.credentials(environment, role),
-  }
+        : inside(environment, role),
+  })
 }
 
 export function servedText(record: ServedRecord): string {

@@ -1,22 +1,23 @@
 /**
- * Decides where a hub's embedded stores are located: in `.plenum`, or in the user's data folder if `store: NAME` is
- * set.
+ * Decides which folder in the user's data folder has a hub's embedded stores. `store: NAME` in plenum.yaml names it.
+ * Without that key, each hub folder has its own.
  *
- * Invariant: a hub folder can use an existing named store only with the user's consent, because an untrusted
- * plenum.yaml could name any store. The folder that creates the store gets consent automatically. Consent is recorded
- * per hub folder, in the user's configuration folder. Without consent, the hub's paths point to its own `.plenum`, and
- * any attempt to use the named store fails. Consent follows a moved folder, which is recognised by its ID in the file
- * system and never by its contents.
+ * Invariant: a hub folder can use an existing store only with the user's consent, because an untrusted repository could
+ * name any store. The folder that creates the store gets consent automatically. Consent is recorded per hub folder, in
+ * the user's configuration folder. Without consent, the hub's paths point to its own `.plenum`, and any attempt to use
+ * the store fails. Consent follows a moved folder, which is recognised by its ID in the file system and never by its
+ * contents.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { requireUnix } from '../../base/system/platform.ts'
 import { folderIdOf } from '../../base/system/folder-id.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { makePrivateFolder } from '../../base/system/private-files.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { isInside, realPath } from '../../base/system/programs.ts'
-import type { Hub } from '../../hub/index.ts'
+import { MAX_RECORD_SIZE, readStoredText } from '../../base/text/index.ts'
+import { type Hub, isProjectName } from '../../hub/index.ts'
 import type { ConfigFolder } from './config-folder.ts'
 import { type ConsentRecord, isRecorded, readConsents, recordConsent } from './consent-records.ts'
 import type { ConsentRequest } from './consent.ts'
@@ -24,42 +25,71 @@ import { prepareRunFolder, type RunFolder, runPath } from './run-folder.ts'
 import { withSettings } from '../../hub/pages.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
+/** Matches the name that `folderStoreName` creates. */
+export const FOLDER_STORE: RegExp = /\bfolder-[\da-f]{16}$/
+
 export interface StoreOwner {
   readonly hub: Pick<Hub, 'folder' | 'store'>
   readonly config: ConfigFolder
 }
 
-/**
- * The location of a hub's stores. `folder` is the folder in use, and `named` is the folder that the `store` setting
- * refers to.
- */
-export type StoreLocation =
-  | { readonly kind: 'local'; readonly folder: string }
-  | {
-      /**
-       * `unmoved`: plenum.yaml now sets `store`, but the data is still in `.plenum`. `untrusted`: the user has not
-       * allowed this hub folder to use the named store.
-       */
-      readonly kind: 'named' | 'unmoved' | 'untrusted'
-      readonly folder: string
-      readonly name: string
-      readonly named: string
-    }
+export interface StoreLocation {
+  /** `unmoved`: the data is in `.plenum` until its next start. `untrusted`: this hub folder has no consent. */
+  readonly kind: 'named' | 'unmoved' | 'untrusted'
+  /** The folder in use. */
+  readonly folder: string
+  readonly name: string
+  /** The folder that `name` refers to. */
+  readonly named: string
+}
 
 /**
  * Returns the location of the hub's stores. Writes nothing.
  * @throws {CommandError} if `.plenum` is a link to a named store
  */
-export function locateStores({ hub: { folder, store: name }, config }: StoreOwner): StoreLocation {
+export function locateStores({ hub: { folder, store }, config }: StoreOwner): StoreLocation {
   const local = runPath(folder)
   refuseLinks(local, config)
-  if (name === undefined) return { kind: 'local', folder: local }
+  const name = store ?? folderStoreName(folder, config)
   const named = join(config.namedStores, name)
   const exists = existsSync(named)
   if (exists && (isRecorded(config, requestOf(folder, name)) || ownConsents(config, folder, name).length > 0))
     return { kind: 'named', folder: named, name, named }
-  if (homesIn(local).some(hasStore)) return { kind: 'unmoved', folder: local, name, named }
+  const isUnmoved = existsSync(join(local, 'stores.json')) || homesIn(local).some(hasStore)
+  if (isUnmoved) return { kind: 'unmoved', folder: local, name, named }
   return exists ? { kind: 'untrusted', folder: local, name, named } : { kind: 'named', folder: named, name, named }
+}
+
+/**
+ * Names the store of a hub without `store`. The consent finds it after `git clean` or a rename, and `.plenum/store`
+ * after a copy or a move to another file system. A later folder at the same path gets another name.
+ */
+function folderStoreName(folder: string, config: ConfigFolder): string {
+  const id = folderIdOf(folder)
+  const own = id === undefined ? [] : [...readConsents(config).values()].filter(({ folderId }) => folderId === id)
+  const [recorded] = own.flatMap(({ target }) => FOLDER_STORE.exec(target)?.[0] ?? [])
+  const digest = createHash('sha256').update(`${realPath(folder)}\0${id}`)
+  return recorded ?? readStoreName(folder) ?? `folder-${digest.digest('hex').slice(0, 16)}`
+}
+
+export function storeNameFile(hubFolder: string): string {
+  return join(runPath(hubFolder), 'store')
+}
+
+/** Like `store` in plenum.yaml, this name proves nothing about who owns the store. */
+export function readStoreName(hubFolder: string): string | undefined {
+  const file = storeNameFile(hubFolder)
+  const name = existsSync(file) ? readStoredText(file, MAX_RECORD_SIZE)?.trim() : undefined
+  return name !== undefined && isProjectName(name) ? name : undefined
+}
+
+export function writeStoreName({ hub, run }: StoreOwner & { readonly run: RunFolder }): void {
+  if (hub.store === undefined) writePrivateFile(storeNameFile(hub.folder), `${basename(run.data)}\n`)
+}
+
+/** While this file exists in a store's folder, the `.plenum` that it names still has old copies of the store's files. */
+export function movedFromFile(data: string): string {
+  return join(data, 'moved-from')
 }
 
 /** Returns a value for `store` that no other hub on this machine has. */
@@ -113,23 +143,24 @@ function refuseLinks(local: string, { namedStores }: ConfigFolder): void {
     })
 }
 
-/** @throws {CommandError} if plenum.yaml specifies a store that this folder is not allowed to use */
+/** @throws {CommandError} if this folder is not allowed to use the store that it names */
 export function requireStoreConsent(owner: StoreOwner): void {
   const location = locateStores(owner)
   if (location.kind !== 'untrusted') return
-  throw new CommandError('store-untrusted', describeUntrusted(owner.config, location.name), {
+  throw new CommandError('store-untrusted', describeUntrusted(owner, location.name), {
     hint: [
       `if this is the same hub (a copy, a second clone or a worktree), run ${plenum('up')} to share the store (pass --trust when not running in a terminal)`,
-      'for a separate, empty store, change `store` in plenum.yaml',
+      `for a separate, empty store, ${owner.hub.store === undefined ? 'delete .plenum/store' : 'change `store` in plenum.yaml'}`,
     ].join('\n'),
   })
 }
 
-export function describeUntrusted(config: ConfigFolder, name: string): string {
+export function describeUntrusted({ hub, config }: StoreOwner, name: string): string {
   const folders = consentsFor(config, name)
     .map(([, { folder }]) => folder)
     .toSorted()
-  return `plenum.yaml specifies the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
+  const file = hub.store === undefined ? '.plenum/store' : 'plenum.yaml'
+  return `${file} specifies the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
 }
 
 export function allowStore({ hub, config }: StoreOwner, name: string): void {
@@ -137,15 +168,14 @@ export function allowStore({ hub, config }: StoreOwner, name: string): void {
 }
 
 /** Updates the path and ID in the folder's consent, so that a later folder at the old path does not get the store. */
-export function updateStoreConsent({ hub: { folder, store: name }, config }: StoreOwner): void {
-  if (name === undefined) return
+export function updateStoreConsent({ hub: { folder }, config }: StoreOwner, name: string): void {
   const own = ownConsents(config, folder, name)
   const [path, id] = [realPath(folder), folderIdOf(folder)]
   const [, record] = own.find(([, one]) => one.folder === path) ?? own[0] ?? []
   if (record === undefined) return
   if (record.folder !== path || record.folderId !== id)
     recordConsent(config, requestOf(folder, name), new Date(Date.parse(record.acceptedAt) || Date.now()), id)
-  for (const [file, old] of own) if (!existsSync(old.folder)) rmSync(file, { force: true })
+  for (const [file, old] of own) if (old.folder !== path) rmSync(file, { force: true })
 }
 
 /**
@@ -163,9 +193,9 @@ export function claimStore(owner: StoreOwner, name: string): void {
 export function prepareStoreFolder(owner: StoreOwner & { readonly run: RunFolder }): void {
   requireUnix('the embedded server')
   requireStoreConsent(owner)
-  const { hub, run } = owner
+  const { run } = owner
   prepareRunFolder(run)
-  if (hub.store !== undefined && !existsSync(run.data)) claimStore(owner, hub.store)
+  if (!existsSync(run.data)) claimStore(owner, basename(run.data))
   makePrivateFolder(run.data)
 }
 

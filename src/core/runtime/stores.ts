@@ -1,9 +1,9 @@
 /**
- * Maps embedded environments to stores. The hub's first environment uses `.plenum/vault`, and each other environment
- * has a store in `.plenum/environments`. Older releases had no `stores.json` and used the first store for all
+ * Maps embedded environments to stores. The hub's first environment uses `vault`, and each other environment
+ * has a store in `environments`. Older releases had no `stores.json` and used the first store for all
  * environments. After an upgrade, each of the other environments starts with a copy of that shared store.
  *
- *   .plenum/stores.json   {"format":"plenum-stores","version":1,"first":"dev","copies":["staging"]}
+ *   stores.json   {"format":"plenum-stores","version":1,"first":"dev","copies":["staging"]}
  *
  * Invariant: the file is written before any store that it describes, and `first` never changes. Adding or reordering
  * environments in plenum.yaml therefore never gives one environment the secrets of another.
@@ -15,7 +15,7 @@ import { writePrivateFile } from '../../base/system/private-files.ts'
 import { readStoredRecord } from '../../base/text/index.ts'
 
 export interface Stores {
-  /** The environment whose store is `.plenum/vault`. */
+  /** The environment whose store is `vault`. */
   readonly first: string
   /** The environments that used to share the first environment's store and do not have a separate store yet. */
   readonly copies: readonly string[]

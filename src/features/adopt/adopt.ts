@@ -75,8 +75,6 @@ export interface Adoption extends Proposal, Verdict {
   readonly pods?: readonly string[] | undefined
   /** Commands to run in the project's folder. */
   readonly next: readonly string[]
-  /** Whether the values are in an embedded store in `.plenum`, which `git clean` would delete. */
-  readonly isStoreInWorkTree?: boolean
   /** A script for Vault's administrator. Present if the pods' auth method is not set up. */
   readonly setupScript?: string | undefined
 }
@@ -172,9 +170,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const rows = removeOld || verdict(proof).adopted ? await removeRows(planned, options) : undefined
   const next = connection?.next(vault.flatMap((one) => /^(?:connection|variable):(.*)/.exec(one)?.[1] ?? [])) ?? []
   const status = isIdle && !rows?.removed.length ? 'unchanged' : 'done'
-  const { hub, target } = planned.hub
-  const isStoreInWorkTree = target.kind === 'embedded' && hub.store === undefined && hub.entries.length > 0
-  return { ...result, ...verdict(proof, rows), proof, rows, pods, status, next, isStoreInWorkTree }
+  return { ...result, ...verdict(proof, rows), proof, rows, pods, status, next }
 }
 
 function stopped(planned: Planned, left: readonly Step[]): Adoption {

@@ -3,6 +3,7 @@
  * unseals the backup. Only then are the two stores swapped. The old store is renamed, not deleted.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
 import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
@@ -12,7 +13,7 @@ import { prepareHome, requireStoreConsent } from '../../core/runtime/store-locat
 import { addressAt, readPort, rememberPort } from '../../core/runtime/embedded/ports.ts'
 import { findRunning } from '../../core/runtime/embedded/running.ts'
 import { ensureStoresFile } from '../../core/runtime/stores.ts'
-import { waitForOthersTurn } from '../../core/runtime/embedded/turn.ts'
+import { prepareStart, waitForOthersTurn } from '../../core/runtime/embedded/turn.ts'
 import { writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
 import { beginRestore, readOnlySession, requireOverwrite } from './begin-restore.ts'
 import { readDeclared, warnIfIncomplete } from './declared.ts'
@@ -65,10 +66,11 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   if (aside !== undefined) renameSync(run.vault, aside)
   renameSync(draft, run.vault)
   writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
+  await prepareStart(hub, options)
   return {
     outcome: 'restored',
     name: backup.name,
-    before: aside,
+    before: aside && join(run.home, basename(aside)),
     digests,
     notes: [
       port === undefined

@@ -1,7 +1,7 @@
 /**
  * Removes an entry, and undoes a removal. A removal soft-deletes the newest version in Vault. It also backs up every
  * file that declares or overrides the entry, so that the declaration can be restored. The backups are in
- * `.plenum/removed/` and contain no secrets.
+ * `removed/` and contain no secrets.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { findNamed, type NamedEnvVar } from '../../core/entries/env-vars.ts'

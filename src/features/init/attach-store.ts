@@ -5,7 +5,6 @@
 import {
   findEmbeddedLoss,
   forgetStore,
-  rememberLocation,
   shareStore,
 } from '../../core/runtime/embedded/missing-store.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
@@ -21,7 +20,6 @@ import { claimServiceStore, resetServiceStore } from '../../core/runtime/service
 import { findOthersStore } from '../../core/runtime/service/problems.ts'
 import { servicePaths } from '../../core/runtime/service/store.ts'
 import { locateStores } from '../../core/runtime/store-location.ts'
-import { moveStores } from './move-store.ts'
 
 export interface AttachOptions extends EnvironmentOptions {
   /**
@@ -38,7 +36,7 @@ export interface AttachOptions extends EnvironmentOptions {
 
 export type Attached =
   | { readonly outcome: 'unchanged' | 'declined' | 'reset' }
-  | { readonly outcome: 'moved' | 'shared'; readonly store: string }
+  | { readonly outcome: 'shared'; readonly store: string }
 
 /**
  * Connects an existing plenum.yaml to its store, the embedded server's data folder. Never deletes a store and never
@@ -63,14 +61,8 @@ export async function attachStore(found: FoundHub, options: AttachOptions): Prom
   const [environment] = declared === undefined ? [] : embeddedOf(declared)
   if (environment === undefined) return { outcome: 'unchanged' }
   const hub = open(environment)
-  const location = locateStores(hub)
-  if (location.kind === 'local' || location.kind === 'named') return { outcome: 'unchanged' }
-  const { kind, name, named } = location
-  if (kind === 'untrusted')
-    return (await shareStore(hub, options)) === 'shared' ? { outcome: 'shared', store: named } : { outcome: 'declined' }
-  await moveStores(hub, name, named, dryRun)
-  if (!dryRun) rememberLocation(open(environment))
-  return { outcome: 'moved', store: named }
+  const outcome = await shareStore(hub, options)
+  return outcome === 'shared' ? { outcome, store: locateStores(hub).named } : { outcome }
 }
 
 async function attachService(

@@ -13,7 +13,6 @@ import { note, notChecked, type Outcome, problem, problemsOf, routine } from '..
 import { checkServer } from '../../core/health/server.ts'
 import { describeHolder, identify, type Identity } from '../../core/runtime/identity.ts'
 import { localVaultOf } from '../../core/runtime/local-vault.ts'
-import { findUnmovedStore } from '../../core/runtime/embedded/missing-store.ts'
 import { type OperationOptions, silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { hasStore, requireStoreConsent } from '../../core/runtime/store-location.ts'
@@ -59,8 +58,6 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
   try {
     const { service, ...nodes } = await checkServer(hub, signal)
     const server = { ...nodes, findings: [...nodes.findings, ...findBrokenUnits(hub)] }
-    const unmoved = hub.target.kind === 'embedded' ? findUnmovedStore(hub) : undefined
-    if (unmoved !== undefined) server.findings.push(note(unmoved.message, unmoved.hint, { code: 'store-unmoved' }))
     const isStopped = server.nodeCount === 0
     const isService = hub.target.kind === 'service'
     if (isStopped && !isService) requireStoreConsent(hub)

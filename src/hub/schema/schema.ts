@@ -390,7 +390,7 @@ const hub = z
     teams: TEAMS,
     store: nonEmpty.optional().meta({
       description:
-        "Name (not a path) of the embedded server's data store. If set, the data is stored in ~/.local/share/plenum/stores/NAME, where `git clean` cannot delete it. Otherwise, the data is stored in .plenum.",
+        "Name (not a path) of the embedded server's store in ~/.local/share/plenum/stores. Clones and worktrees on one machine can share a named store. By default, each has its own.",
       examples: ['analytics-5f3a9c1e'],
     }),
     env_files: z

@@ -8,6 +8,7 @@ import { adopt, type AdoptOptions } from '../../../src/features/adopt/adopt.ts'
 import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { filesOf, plenumIn, project, SMALL, useProjects, whileUp, work, YES } from '../../support/adopt.helper.ts'
 import { endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
+import { storesOf } from '../../support/stores.helper.ts'
 
 useProjects()
 
@@ -36,8 +37,8 @@ function optionsWith(home: string, env: NodeJS.ProcessEnv = {}): AdoptOptions {
 it('moves the values, uses the installed versions, and suggests `plenum run` as the last step', async () => {
   const [folder, home] = [project(PLAIN), project(virtualenv())]
   const options = optionsWith(home, { PYTHONPATH: folder })
-  const { adopted, next, notes, proof, isStoreInWorkTree } = await adopt(folder, options)
-  expect([isStoreInWorkTree, existsSync(join(folder, '.plenum/vault'))]).toEqual([false, false])
+  const { adopted, next, notes, proof } = await adopt(folder, options)
+  expect(existsSync(join(folder, '.plenum/vault'))).toBe(false)
   expect([adopted, notes.map(({ kind }) => kind)]).toEqual([true, ['wiring', 'value']])
   expect(next).toEqual([
     'set -a; . ./.env; set +a',
@@ -193,7 +194,7 @@ it('keeps serving a project that was connected through its airflow.cfg, and can 
   const { adopted, next } = await adopt(folder, options)
   expect([adopted, next.at(-1)]).toEqual([true, expect.stringMatching(/^airflow standalone/)])
   expect(filesOf(folder)['airflow.cfg']).toContain(`cat ${folder}/.plenum/credentials/dev/airflow/`)
-  expect(readFileSync(join(folder, '.plenum/started-by'), 'utf8')).toBe('up\n')
+  expect(readFileSync(join(storesOf(folder, options.processEnv), 'started-by'), 'utf8')).toBe('up\n')
   await undoAdoption(folder, options)
   expect(filesOf(folder)).toEqual(files)
 })

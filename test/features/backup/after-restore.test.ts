@@ -76,7 +76,7 @@ it('reapplies exactly the revocations made after the backup, when the store and 
   for (const { credentials } of held) expect(textsIn(how.place)).not.toContain(credentials?.secretId.reveal())
   expect(textsIn(how.place)).not.toContain('planted-trading-key')
 
-  rmSync(place.run, { recursive: true })
+  for (const folder of [place.data, place.run]) rmSync(folder, { recursive: true })
   const declared = readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')
   const said = await run(`${restore} --yes`)
   expect(said).toContain('the revocation log is complete only up to')
@@ -111,7 +111,7 @@ it('stays unfinished if declined or interrupted, until a rerun applies the revoc
   const { name } = (await takeBackup(open(), how)).backup
   await run('revoke role:project-trading --yes')
   await run('down')
-  for (const file of [log, join(place.run, 'revocations.dev.json')]) rmSync(file)
+  for (const file of [log, join(place.data, 'revocations.dev.json')]) rmSync(file)
   const isRed = async () => (await inVault((client) => readBackupStatus(client, open()))).restoreUnfinished
 
   const stop = new AbortController()
@@ -126,7 +126,7 @@ it('stays unfinished if declined or interrupted, until a rerun applies the revoc
     unfinished: expect.any(String),
   })
   // Hide the local marker, to check that another machine also sees the unfinished restore.
-  const marker = join(place.run, 'unfinished-restore.dev.json')
+  const marker = join(place.data, 'unfinished-restore.dev.json')
   renameSync(marker, `${marker}.away`)
   expect(await isRed()).toBe(true)
   // A scheduled backup warns on either machine, and does not prune the backup that the second run needs.
@@ -163,7 +163,7 @@ it("reports a missing or damaged log, and lets the log do nothing but revoke thi
   })
   await takeBackup(open(), how)
   const restore = (options = {}) => {
-    rmSync(place.run, { recursive: true })
+    for (const folder of [place.data, place.run]) rmSync(folder, { recursive: true })
     return restoreBackup(open(), { ...how, ...options })
   }
   const others = [

@@ -43,7 +43,7 @@ it('canary: writes the secrets to a 0600 file and nowhere else, and leaves no se
   const search = searchFor([SECRET])
   expect(search('output', stdout + stderr)).toEqual([])
   expect(searchFolder(search, dirname(own.hub), new Set([file, join(own.hub, '.env')]))).toEqual([])
-  expect(existsSync(join(own.run, 'server.json'))).toBe(false)
+  expect(existsSync(join(own.data, 'server.json'))).toBe(false)
 })
 
 it('fails for a hub that has no embedded store on this machine', async () => {

@@ -166,51 +166,25 @@ describe('a named store', () => {
   })
 })
 
-it('init moves all stores after `store` is added, and removing it does not create an empty store', async () => {
-  const place = newPlace()
-  edit(place, 'environments:\n', 'environments:\n  staging: { vault: embedded }\n')
-  await add(place, 'region', '-e', 'staging')
-  await plenum(place, [...UP, '--detach'])
-  await add(place, 'region')
-  const log = '{"version":1,"destinations":[]}'
-  for (const name of ['dev', 'prod'])
-    fs.writeFileSync(join(place.run, `destinations.${name}.json`), log, { mode: 0o600 })
-  addKey(place)
-  const whileRunning = await plenum(place, ['init'])
-  await plenum(place, ['down'])
-  expectRefusal(whileRunning, { message: /server for environment dev is running/ })
-  expect(await show(place)).toMatchObject({ status: 0, stderr: expect.stringContaining('[store-unmoved]') })
-
-  expect((await plenum(place, ['init'])).stderr).toContain('moved the store')
-  expectPrivate(storeOf(place))
-  expect(fs.readdirSync(place.run).sort()).toEqual([
-    '.gitignore',
-    'airflow.env',
-    'airflow.staging.env',
-    'applied.dev',
-    'credentials',
-    'destinations.prod.json',
-  ])
-  expect(fs.readdirSync(storeOf(place))).toEqual(expect.arrayContaining(['audit.log', 'destinations.dev.json']))
-  await expectValue(place)
-  await expectValue(place, '-e', 'staging')
-
+it('does not create an empty store after `store` is added or removed', async () => {
+  const place = await namedHub()
   edit(place, 'store: mine\n', '')
-  expectRefusal(await apply(place, '-e', 'staging'), { message: /is in .*stores\/mine.*store-elsewhere/ })
-  fs.cpSync(storeOf(place), place.run, { recursive: true })
-  await expectValue(place, '-e', 'staging')
+  expectRefusal(await apply(place), { message: /is in .*stores\/mine.*store-elsewhere/ })
+  const unnamed = newPlace()
+  await add(unnamed, 'region')
+  addKey(unnamed)
+  expectRefusal(await apply(unnamed), { message: /is in .*stores\/folder-.*store-elsewhere/ })
+  fs.renameSync(unnamed.data, storeOf(unnamed))
+  await plenum(unnamed, ['init', '--trust'])
+  await expectValue(unnamed)
 })
 
 describe('a dry run', () => {
   const preview = (place: Place, line: string) =>
     previewIn(dirname(place.hub), () => plenum(place, [...line.split(' '), '--dry-run']))
 
-  it('of init does not move, share or forget a store', async () => {
-    const place = newPlace()
-    await add(place, 'region')
-    addKey(place)
-    expect(await preview(place, 'init')).toBe(`would move the store to ${storeOf(place)}\n`)
-    await plenum(place, ['init'])
+  it('of init does not share or forget a store', async () => {
+    const place = await namedHub()
     expect(await preview(cloneOf(place), 'init --trust')).toContain('would let commands in this folder read and change')
     fs.rmSync(storeOf(place), { recursive: true })
     expect(await preview(place, 'init --new-store')).toContain('would replace the missing store of environment dev')
@@ -249,7 +223,7 @@ describe('a dry run', () => {
         'issue a secret ID for role project-trading',
         expect.stringMatching(/^refresh /),
       ])
-      const port = fs.readFileSync(join(place.run, 'port'), 'utf8').trim()
+      const port = fs.readFileSync(join(place.data, 'port'), 'utf8').trim()
       expect((await plenum(newPlace(), ['up', '--dry-run', '--port', port])).stderr).toContain('[listen-port-taken]')
     } finally {
       expect((await plenum(place, ['down'])).stderr).toContain('stopped')
@@ -279,20 +253,17 @@ describe('a missing store', () => {
     await expectValue(place)
   })
 
-  it('is only a warning in a hub without `store`, shown even with -q if a value is regenerated', async () => {
+  it('is only a warning if every value comes from a file, and an error if one would be regenerated', async () => {
     const place = newPlace()
     edit(place, 'environments:\n', 'environments:\n  ci: { vault: embedded }\n')
     const restart = (...args: string[]) => {
-      fs.rmSync(place.run, { recursive: true, force: true })
+      fs.rmSync(place.data, { recursive: true, force: true })
       return apply(place, '-e', 'ci', ...args)
     }
     expect((await restart()).stderr).not.toContain('store-vanished')
     expect(await restart()).toMatchObject({ status: 0, stderr: expect.stringMatching(/warning: .*store-vanished/) })
     edit(place, '{ env: TRADING_KEY }', '{ generate: {} }')
-    expect(await restart('-q')).toMatchObject({
-      status: 0,
-      stderr: expect.stringMatching(/regenerate.*project_trading_key/),
-    })
+    expectRefusal(await restart('-q'), { message: /store-vanished[^]*regenerate.*project_trading_key/ })
   })
 
   it('is detected from a format 1 record', async () => {
@@ -301,6 +272,6 @@ describe('a missing store', () => {
     const sample = join(import.meta.dirname, '../../older-hubs/known-stores-1/record.json')
     for (const name of fs.readdirSync(records)) fs.copyFileSync(sample, join(records, name))
     fs.rmSync(storeOf(place), { recursive: true })
-    expect((await show(place)).stderr).toMatch(/store-vanished[^]*d967c4c7-b8be-4b58-b50f-8d55658be812\.json/)
+    expect((await show(place)).stderr).toMatch(/store-vanished[^]*store ID d967c4c7/)
   })
 })

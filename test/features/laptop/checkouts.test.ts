@@ -4,6 +4,7 @@ import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { putInWorkTree } from '../../support/stores.helper.ts'
 
 usePlaces()
 
@@ -87,12 +88,16 @@ it('leads a worktree with its own values to a store that was named later', async
   git(`worktree add -qb mail ${tree}`)
   onTestFinished(async () => void (await ok('down', '', tree)))
   await ok(`up --from ${place.hub} --port 0`, '', tree)
-  appendFileSync(join(place.hub, 'plenum.yaml'), 'store: quay\n')
-  await ok('init')
-  for (const line of ['commit -qam store', `-C ${tree} merge -q main`]) git(line)
   await ok('set MAIL_KEY --yes', 'planted-mail', tree)
-  const [, copy] = /1 warning[^]*`plenum (up --from .*)` there/.exec(await ok('status', '', tree))
-  for (const line of [`-C ${tree} commit -qam mail`, 'merge -q mail']) git(line)
+  for (const folder of [place.hub, tree]) await ok('down', '', folder)
+  for (const folder of [place.hub, tree]) putInWorkTree(folder, foldersOf(place))
+  const file = join(place.hub, 'plenum.yaml')
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^hub: .*\n/m, '$&store: quay\n'))
+  await ok('apply --yes')
+  for (const line of [`-C ${tree} commit -qam mail`, 'commit -qam store', `-C ${tree} merge -q --no-edit main`]) git(line)
+  const refused = await plenum({ ...place, hub: tree }, ['apply', '--yes'])
+  const [, copy] = /store-unmoved[^]*`plenum (up --from .*)` there/.exec(refused.stderr)
+  git('merge -q mail')
   await ok(`${copy} --port 0`)
   await ok('down', '', tree)
   renameSync(join(tree, '.plenum'), `${tree}-old`)

@@ -52,7 +52,7 @@ async function run(place: Place, environment: string, ...args: string[]): Promis
 const up = (place: Place, environment: string): Promise<string> => run(place, environment, ...UP, '--detach')
 
 const textOf = (...path: string[]): string => readFileSync(join(...path), 'utf8')
-const homeOf = ({ run: folder }: Place, environment: string): string =>
+const homeOf = ({ data: folder }: Place, environment: string): string =>
   environment === 'dev' ? folder : join(folder, 'environments', environment)
 const serverOf = (place: Place, environment: string): { readonly address: string; readonly storeId: string } =>
   JSON.parse(textOf(homeOf(place, environment), 'server.json'))
@@ -113,10 +113,10 @@ describe('two embedded environments', () => {
   it('keep their stores when `dev` is added before the existing environment', async () => {
     const place = makeHub(['local'])
     await up(place, 'local')
-    expect((await plenum(place, ['down'])).stderr).toMatch(/^stopped .* \.plenum\/vault$/m)
+    expect((await plenum(place, ['down'])).stderr).toMatch(/^stopped .*\/stores\/[^/]+\/vault$/m)
     declare(place, ['dev', 'local'])
     await up(place, 'dev')
-    expect(textOf(place.run, 'environments/dev/server.json')).toContain('environments/dev')
+    expect(textOf(place.data, 'environments/dev/server.json')).toContain('environments/dev')
     expect(await keyOf(place, 'dev')).toBe('planted-of-dev')
     expect((await plenum(place, ['down'])).stderr).toContain('environments/dev/vault')
   })
@@ -160,7 +160,7 @@ describe('a hub whose environments shared one store', () => {
     await up(place, 'dev')
     // A read-only command reads the old store without copying it.
     expect(await run(place, 'staging', 'plan')).toContain('value changed')
-    expect(readdirSync(place.run)).not.toContain('environments')
+    expect(readdirSync(place.data)).not.toContain('environments')
     await up(place, 'staging')
     for (const name of ['dev', 'staging']) {
       expect(await historyOf(place, name)).toMatchObject(HISTORY)
@@ -177,7 +177,7 @@ describe('a hub whose environments shared one store', () => {
     const place = makeOlderHub()
     await run(place, 'staging', 'apply', '--yes')
     expect(await run(place, 'staging', 'plan')).toContain('no changes')
-    rmSync(join(place.run, 'environments/staging'), { recursive: true })
+    rmSync(join(place.data, 'environments/staging'), { recursive: true })
     expect(await run(place, 'staging', 'plan')).toMatch(/\+ mount +secret/)
   })
 })

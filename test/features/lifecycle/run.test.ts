@@ -2,14 +2,15 @@
  * Tests `plenum run` with a program that logs in like Airflow's backend. For tests with a real Airflow, see
  * test/airflow/quickstart.test.ts.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findStablePorts } from '../../../src/core/runtime/embedded/ports.ts'
 import { isAlive } from '../../../src/base/system/proc.ts'
-import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { foldersOf, newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 import { startPlenum } from '../../support/plenum.helper.ts'
+import { reservePort } from '../../support/stores.helper.ts'
 
 usePlaces()
 
@@ -22,8 +23,7 @@ const WAIT = { timeout: 60_000, interval: 50 }
 async function newHub() {
   const place = newPlace()
   const port = await findStablePorts(1)
-  mkdirSync(place.run)
-  writeFileSync(join(place.run, 'port'), `${port}\n`)
+  reservePort(place.hub, foldersOf(place), port)
   return { ...place, port }
 }
 
@@ -136,7 +136,7 @@ describe('plenum run on the embedded server', () => {
     const place = await newHub()
     const runs = [start(place, PROBE), start(place, PROBE)]
     for (const one of runs) expect(await one.ask(KEY)).toBe(VALUE)
-    const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
+    const { pid } = JSON.parse(readFileSync(join(place.data, 'server.json'), 'utf8'))
     expect(await plenum(place, ['up', '--detach', '--port', '1'])).toMatchObject({
       status: 1,
       stderr: expect.stringContaining(`another command (process ${pid}) runs the server on port`),
@@ -162,7 +162,7 @@ describe('plenum run on the embedded server', () => {
     onTestFinished(() => void other.close())
     expect((await plenum(place, ['run', '--', ...PROBE, KEY])).stdout).toBe(`${VALUE}\n`)
     expect((await plenum(place, ['import', 'env-file', '.env', '--project', 'trading', '--yes'])).status).toBe(0)
-    expect(readFileSync(join(place.run, 'port'), 'utf8')).toBe(`${place.port}\n`)
+    expect(readFileSync(join(place.data, 'port'), 'utf8')).toBe(`${place.port}\n`)
   })
 
   it('does not delete entries that are missing from plenum.yaml, for example on another branch', async () => {

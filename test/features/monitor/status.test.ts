@@ -120,6 +120,6 @@ it('reads the store of a stopped server without changing it', async () => {
 })
 
 it('reports a missing store', async () => {
-  rmSync(place.run, { recursive: true })
+  rmSync(place.data, { recursive: true })
   expect(await status(1)).toMatch(/!! +Server +the store for dev is missing/)
 })

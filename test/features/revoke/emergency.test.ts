@@ -122,7 +122,7 @@ it('moves the values of a lost machine to a store that its keys and credentials 
   const keys = own.unseal
   mkdirSync(join(own.hub, 'safe'))
   copyFileSync(join(keys, readdirSync(keys)[0] ?? ''), join(own.hub, 'safe/ID.json'))
-  for (const lost of [own.run, join(own.unseal, '..')]) rmSync(lost, { recursive: true })
+  for (const lost of [own.data, own.run, join(own.unseal, '..')]) rmSync(lost, { recursive: true })
   const file = join(own.hub, 'plenum.yaml')
   writeFileSync(file, readFileSync(file, 'utf8').replace('environments:\n', '$&  fresh: { vault: embedded }\n'))
 

@@ -9,6 +9,7 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { type AuditEnvironment, type EmbeddedServer, startServer } from '../../../src/server/index.ts'
 import { launchServer, stopServer, stopServers } from '../../support/plenum-server.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
+import { storesOf } from '../../support/stores.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-audit-server-'))
 afterAll(() => rmSync(work, { recursive: true, force: true }))
@@ -252,8 +253,8 @@ projects:
     }
     await plenum('up', '--detach', '--port', '0')
     try {
-      const log = join(hub, '.plenum/audit.log')
-      const { pid } = JSON.parse(readFileSync(join(hub, '.plenum/server.json'), 'utf8')) as { pid: number }
+      const log = join(storesOf(hub, env), 'audit.log')
+      const { pid } = JSON.parse(readFileSync(join(storesOf(hub, env), 'server.json'), 'utf8')) as { pid: number }
       renameSync(log, `${log}.1`)
       process.kill(pid, 'SIGHUP')
       await expect.poll(() => existsSync(log), { timeout: 10_000 }).toBe(true)

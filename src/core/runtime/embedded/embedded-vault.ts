@@ -10,7 +10,7 @@ import type { HeldWork, HoldOptions, LocalVault, StopOptions } from '../local-va
 import { checkEmbeddedStore, findEmbeddedLoss } from './missing-store.ts'
 import { findRun, type OpenHub, shown } from '../open-hub.ts'
 import { addressAt, atAnyPort, settlePort } from './ports.ts'
-import { findMoved, findRunning } from './running.ts'
+import { findRunning } from './running.ts'
 import { isAlive } from '../../../base/system/proc.ts'
 import { asTemporary } from './temporary-server.ts'
 import { inTurn, isOthersTurn } from './turn.ts'
@@ -97,17 +97,6 @@ function requireStore({ hub: open, needsStore, observer }: HoldOptions): void {
 async function stop(options: StopOptions): Promise<StoppedServer | undefined> {
   const folder = findRun(options)
   const running = await findRunning(folder)
-  // If the project folder was moved, a server started from the old path may still be running. Report that server, but
-  // never send it a signal. The PID comes from a file, and an untrusted repository could put any PID there.
-  const moved = running === undefined ? await findMoved(folder) : undefined
-  if (moved !== undefined)
-    throw new CommandError(
-      'store-locked',
-      'this folder was moved, and a server started from its old location is still running',
-      {
-        hint: `run \`ps ${moved.pid}\` to confirm that the process is Plenum, then stop it with \`kill ${moved.pid}\``,
-      },
-    )
   if (running === undefined) return undefined
   const server = { pid: running.pid, data: folder.vault }
   if (options.dryRun === true) return server

@@ -9,6 +9,8 @@
  *   for anything else until the audit log is enabled.
  */
 import { basename } from 'node:path'
+import { plenum } from '../../../base/findings/command-line.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import {
   type Core,
@@ -23,7 +25,7 @@ import {
 import { createChildToken, revokeSelf, saveSnapshot, staticToken, VaultClient } from '../../../vault/index.ts'
 import { listenForContainers } from './container-listener.ts'
 import { checkEmbeddedStore, rememberStore } from './missing-store.ts'
-import { type OpenHub, runOf } from '../open-hub.ts'
+import { embeddedOf, type OpenHub, runOf, shown } from '../open-hub.ts'
 import { dropOtherCredentials } from '../other-credentials.ts'
 import type { RunFolder } from '../run-folder.ts'
 import { prepareHome } from '../store-location.ts'
@@ -60,6 +62,10 @@ export async function startEmbedded(
 ): Promise<Embedded> {
   const { run, environment } = hub
   checkEmbeddedStore(hub, observer)
+  if (run.data === run.path)
+    throw new CommandError('store-unmoved', `cannot move the stores out of ${shown(run.path)} while one is in use`, {
+      hint: `stop the commands that use this hub, run ${embeddedOf(hub.hub).map((name) => plenum('down', name)).join(' and ')}, and try again`,
+    })
   prepareHome(hub)
   ensureStoresFile(run.data, hub.stores)
   let firstToken: Sensitive<string> | undefined
@@ -195,7 +201,7 @@ const IN_PROCESS_ADDRESS = 'http://embedded'
 interface InMemoryOptions {
   /** The contents of the store on disk. Empty if there is no store. */
   readonly content: Awaited<ReturnType<typeof readStored>>
-  /** The `.plenum` folder whose audit log records the server's requests. */
+  /** The folder whose audit log records the server's requests. */
   readonly audit: RunFolder
   readonly observer: Observer
   /** The port to listen on. By default the server has no listener. */

@@ -1,7 +1,7 @@
 /**
  * Remembers which embedded stores a hub has, so that Plenum can detect a missing store. The records are files in the
- * user's configuration folder and contain no secrets. There is one record per hub folder, and one per store that is
- * named with `store: NAME`. Several hub folders may share a named store.
+ * user's configuration folder and contain no secrets. There is one record per hub folder, and one per store name.
+ * Several hub folders may share a store.
  */
 import { createHash } from 'node:crypto'
 import { rmSync } from 'node:fs'

@@ -1,28 +1,30 @@
 /**
  * Detects that an embedded store has disappeared from this machine, so that Plenum does not silently create an empty
- * one.
- *
- * Plenum usually only warns, because scripts delete `.plenum` to start over. It fails in two cases:
- * - The store still exists in another location.
- * - plenum.yaml sets `store`, and some values existed only in the missing store.
+ * one. That is an error if the store still exists in another location, or if some values existed only in it.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
+import { basename } from 'node:path'
 import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
 import { isSameJson } from '../../../base/sensitive/index.ts'
+import { isInside } from '../../../base/system/programs.ts'
 import { abridged } from '../../../base/text/plural.ts'
-import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { type DeclaredEntry, declaredName } from '../../../hub/index.ts'
 import { type KnownStores, readKnownStores, type RecordKey, writeKnownStores } from './known-stores.ts'
 import { type Observer, warn } from '../observer.ts'
 import { type OpenHub, reopenHub, shown } from '../open-hub.ts'
-import { runFolder, runPath } from '../run-folder.ts'
+import { runFolder } from '../run-folder.ts'
 import {
   allowStore,
   describeUntrusted,
+  FOLDER_STORE,
   hasStore,
+  homesIn,
   locateStores,
+  readStoreName,
   requireStoreConsent,
+  storeNameFile,
   updateStoreConsent,
+  writeStoreName,
 } from '../store-location.ts'
 import { findStores } from '../stores.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
@@ -31,8 +33,6 @@ export interface MissingStore {
   readonly code: 'store-vanished' | 'store-elsewhere'
   readonly message: string
   readonly hint: string
-  /** The IDs of the declared entries whose values existed only in the missing store. */
-  readonly lost: readonly string[]
   /** If true, commands fail instead of creating an empty store. */
   readonly isError: boolean
 }
@@ -47,25 +47,31 @@ export function findEmbeddedLoss(open: OpenHub): MissingStore | undefined {
   const { hub, environment, target, run, config } = open
   if (target.kind !== 'embedded' || hasStore(run.home) || locateStores(open).kind === 'untrusted') return undefined
   // The records are those of an earlier hub in this folder.
-  if (isNamed(open) && !existsSync(hub.file)) return undefined
+  if (!existsSync(hub.file)) return undefined
   const records = keysOf(open).flatMap((key) => recordOf(open, key) ?? [])
   const known = records.filter(({ stores }) => Object.hasOwn(stores, environment))
   const elsewhere = known.find(({ folder }) =>
-    hasStore(runFolder(hub.folder, environment, findStores(folder, []).first, folder).home),
+    hasStore(runFolder(hub.folder, environment, findStores(folder, []).first, () => folder).home),
   )
   const startOver = `to start with an empty store, run ${plenum('init --new-store')}`
-  if (elsewhere !== undefined)
+  const stored = hub.entries.filter(isOnlyInStore)
+  const isError = stored.length > 0
+  if (elsewhere !== undefined) {
+    const name = basename(elsewhere.folder)
+    const useIt =
+      hub.store === undefined && isInside(config.namedStores, elsewhere.folder)
+        ? `to use that store, run \`mkdir -p .plenum && echo ${name} >.plenum/store\` next to plenum.yaml`
+        : 'undo the change to `store` in plenum.yaml (or to XDG_DATA_HOME), or stop the server and move the files to the new location'
     return {
       code: 'store-elsewhere',
-      message: `the store for ${environment} is in ${elsewhere.folder}, but plenum.yaml now points to ${shown(run.data)}`,
-      hint: `undo the change to \`store\` in plenum.yaml (or to XDG_DATA_HOME), or stop the server and move the files to the new location\n${startOver}`,
-      lost: [],
-      isError: true,
+      message: `the store for ${environment} is in ${elsewhere.folder}, but this folder now points to ${shown(run.data)}`,
+      hint: `${useIt}\n${startOver}`,
+      // A pipeline clones to the same path for each job.
+      isError: isError || hub.store !== undefined || !FOLDER_STORE.test(name),
     }
+  }
+  if (known.length === 0 && !isLeftBehind(open)) return undefined
   const storeId = known[0]?.stores[environment]
-  if (storeId === undefined) return undefined
-  const stored = hub.entries.filter(isOnlyInStore)
-  const isError = stored.length > 0 && isNamed(open)
   const listed = (what: string, entries: readonly DeclaredEntry[]): string[] =>
     entries.length === 0
       ? []
@@ -85,20 +91,26 @@ export function findEmbeddedLoss(open: OpenHub): MissingStore | undefined {
       stored.filter(({ external }) => !external),
     ),
     `${stored.length === 0 ? 'every declared value comes from your files, but' : 'also lost:'} history, users and undeclared entries${stored.length === 0 ? ' are lost' : ''}`,
-    `to restore a backup, run ${plenum('down')}, then ${plenum('backup restore --from LOCATION --identity KEY_FILE --overwrite')} (requires ${config.unsealKey(storeId)})`,
-    `if you are asked to choose a backup, specify the newest one with store ID ${storeId.slice(0, 8)}`,
+    `to restore a backup, run ${plenum('down')}, then ${plenum('backup restore --from LOCATION --identity KEY_FILE --overwrite')}`,
+    storeId === undefined
+      ? 'if this folder came from another machine or user, take that backup there'
+      : `if you are asked to choose a backup, specify the newest one with store ID ${storeId.slice(0, 8)}`,
     ...(isError ? [startOver] : []),
   ]
   return {
     code: 'store-vanished',
     message: `the store for ${environment} is missing from ${shown(run.vault)}`,
     hint: hint.join('\n'),
-    lost: stored.map(({ id }) => id),
     isError,
   }
 }
 
-export function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
+/** Whether the folder arrived without the store that it names. */
+function isLeftBehind({ hub, run }: StoreHub): boolean {
+  return readStoreName(hub.folder) === basename(run.data) && !homesIn(run.data).some(hasStore)
+}
+
+function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
   const isKept = [...fields.values()].some(({ kind }) => kind === 'generate' || kind === 'prompt' || kind === 'vault')
   return external || rotate !== undefined || isKept
 }
@@ -110,13 +122,11 @@ export function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): bool
  */
 export function checkEmbeddedStore(open: OpenHub, observer: Observer): void {
   requireStoreConsent(open)
-  const unmoved = findUnmovedStore(open)
-  if (unmoved !== undefined) warn(observer, unmoved.message, unmoved.hint, 'store-unmoved')
   const missing = findEmbeddedLoss(open)
   if (missing === undefined) return
-  const { code, message, hint, lost, isError } = missing
+  const { code, message, hint, isError } = missing
   if (isError) throw new CommandError(code, message, { hint })
-  observer.tell({ kind: 'warning', text: message, hint, code, isUrgent: lost.length > 0 })
+  warn(observer, message, hint, code)
 }
 
 /**
@@ -124,9 +134,10 @@ export function checkEmbeddedStore(open: OpenHub, observer: Observer): void {
  * configuration folder is read-only, as it is under some service managers.
  */
 export function rememberStore(open: StoreHub, storeId: string, observer: Observer): void {
+  writeStoreName(open)
   try {
     updateRecords(open, (stores) => ({ ...stores, [open.environment]: storeId }))
-    updateStoreConsent(open)
+    updateStoreConsent(open, basename(open.run.data))
   } catch (error) {
     if (!(error instanceof CommandError || (error instanceof Error && 'syscall' in error))) throw error
     warn(
@@ -144,30 +155,13 @@ export function forgetStore(open: StoreHub): void {
     const stores = Object.fromEntries(Object.entries(known.stores).filter(([name]) => name !== open.environment))
     writeKnownStores(open.config, key, { ...known, stores })
   }
+  if (isLeftBehind(open)) rmSync(storeNameFile(open.hub.folder))
 }
 
 /** Records where the hub's stores are now, after they were moved or shared. */
 export function rememberLocation(open: StoreHub): void {
   const all = keysOf(open).flatMap((key) => Object.entries(recordOf(open, key)?.stores ?? {}))
   updateRecords(open, () => Object.fromEntries(all))
-}
-
-export function findUnmovedStore(open: OpenHub): { readonly message: string; readonly hint: string } | undefined {
-  const location = locateStores(open)
-  if (location.kind !== 'unmoved') return undefined
-  const { name, folder, named } = location
-  return {
-    message: `plenum.yaml specifies the store ${name}, but the data is still in ${shown(folder)}`,
-    hint: existsSync(named) ? twoStoresHint(open) : `run ${plenum('init')} to move the data out of the work tree`,
-  }
-}
-
-export function twoStoresHint({ hub, run }: OpenHub): string {
-  return [
-    'to keep both stores, set `store` in plenum.yaml to another name',
-    `to add this folder's new values to the named store, merge this branch in that store's checkout and run ${plenum(`up --from ${shellQuote(hub.folder)}`)} there`,
-    `to use the named store here, run ${plenum('down')}, move ${shown(run.path)} out of this folder and run ${plenum('up')}`,
-  ].join('\n')
 }
 
 /** Lets a second clone or a worktree use the named store that another folder created, if the user approves. */
@@ -180,7 +174,7 @@ export async function shareStore(
 ): Promise<'unchanged' | 'declined' | 'shared'> {
   const location = locateStores(open)
   if (location.kind !== 'untrusted') return 'unchanged'
-  if (!(await approve(describeUntrusted(open.config, location.name)))) return 'declined'
+  if (!(await approve(describeUntrusted(open, location.name)))) return 'declined'
   if (dryRun === true) return 'shared'
   allowStore(open, location.name)
   rememberLocation(reopenHub(open, 'unchecked'))
@@ -201,11 +195,6 @@ function recordOf({ hub, config }: StoreHub, key: RecordKey): KnownStores | unde
   return 'name' in key || known?.hub === declaredName(hub) ? known : undefined
 }
 
-function keysOf(open: StoreHub): RecordKey[] {
-  const { store, folder } = open.hub
-  return [...(store !== undefined && isNamed(open) ? [{ name: store }] : []), { folder }]
-}
-
-function isNamed({ hub, run }: StoreHub): boolean {
-  return run.data !== runPath(hub.folder)
+function keysOf({ hub: { folder }, run }: StoreHub): RecordKey[] {
+  return run.data === run.path ? [{ folder }] : [{ name: basename(run.data) }, { folder }]
 }

@@ -4,7 +4,7 @@
  */
 import { noToken, VaultClient, VaultError } from '../../../vault/index.ts'
 import type { RunFolder } from '../run-folder.ts'
-import { type RunningServer, readMovedServer, readServerFile } from './server-file.ts'
+import { type RunningServer, readServerFile } from './server-file.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 /**
@@ -16,12 +16,6 @@ const TIMEOUT_MS = 15_000
 /** Returns the running server, or undefined if there is none. A stale `server.json` from a crash is ignored. */
 export async function findRunning(folder: RunFolder): Promise<RunningServer | undefined> {
   const server = readServerFile(folder)
-  return server !== undefined && (await servesStore(server)) ? server : undefined
-}
-
-/** Returns a server that is still running after its folder was moved or renamed. */
-export async function findMoved(folder: RunFolder): Promise<RunningServer | undefined> {
-  const server = readMovedServer(folder)
   return server !== undefined && (await servesStore(server)) ? server : undefined
 }
 

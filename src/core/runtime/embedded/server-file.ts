@@ -26,7 +26,7 @@ export interface RunningServer {
 
 /** The contents of `server.json`. */
 interface WrittenServer extends RunningServer {
-  /** The server's folder: `.plenum`, or its environment's folder in `.plenum/environments`. */
+  /** The server's folder: that of the hub's stores, or its environment's folder in `environments`. */
   readonly folder: string
 }
 
@@ -45,15 +45,6 @@ export function readServerFile(folder: RunFolder): RunningServer | undefined {
   if (written === undefined) return undefined
   const { folder: home, ...server } = written
   return home === realpathSync(folder.home) && isAlive(server.pid) ? server : undefined
-}
-
-/**
- * Finds a server whose folder was moved to `folder` while the server was running. Returns undefined if the old folder
- * still exists, because `folder` is then a copy.
- */
-export function readMovedServer(folder: RunFolder): RunningServer | undefined {
-  const written = readWritten(folder)
-  return written !== undefined && !existsSync(written.folder) && isAlive(written.pid) ? written : undefined
 }
 
 function readWritten({ serverFile }: RunFolder): WrittenServer | undefined {

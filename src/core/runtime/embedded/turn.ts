@@ -4,15 +4,17 @@
  * because it can stop at any moment.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { requireUnix } from '../../../base/system/platform.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
+import { makePrivateFolder } from '../../../base/system/private-files.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { StoreError } from '../../../server/storage/errors.ts'
 import { acquireLock, isLocked, type Lock } from '../../../server/storage/lock.ts'
 import { type Observer, warn } from '../observer.ts'
 import { type OpenHub, prepareRecordsFolder, recordsFolder } from '../open-hub.ts'
-import { prepareHome } from '../store-location.ts'
+import { movedFromFile, prepareHome, requireStoreConsent } from '../store-location.ts'
 
 export interface Waiting {
   readonly observer: Observer
@@ -52,7 +54,7 @@ export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Prom
   waiting.signal?.throwIfAborted()
   if (hub.target.kind === 'service') requireUnix('the Vault service')
   if (hub.target.kind === 'service') prepareRecordsFolder(hub)
-  else prepareHome(hub)
+  else await prepareStart(hub, waiting)
   const lock = tryLock(lockOf(hub)) ?? (await waitMarked(hub, waiting))
   const turn = { isOver: false }
   try {
@@ -61,6 +63,20 @@ export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Prom
     turn.isOver = true
     lock.release()
   }
+}
+
+/** Creates the folders that the embedded server needs, after moving its stores out of `.plenum` if they are there. */
+export async function prepareStart(hub: OpenHub, waiting: Waiting): Promise<void> {
+  const { run, config } = hub
+  if (run.data === run.path || existsSync(movedFromFile(run.data))) {
+    requireUnix('the embedded server')
+    requireStoreConsent(hub)
+    const { moveStores } = await import('./move-store.ts')
+    makePrivateFolder(config.namedStores)
+    const lock = await waitForLock(join(config.namedStores, '.moving.lock'), waiting)
+    await moveStores(hub, waiting.observer).finally(() => lock.release())
+  }
+  prepareHome(hub)
 }
 
 /**
@@ -76,10 +92,10 @@ async function waitMarked(hub: OpenHub, waiting: Waiting): Promise<Lock> {
   }
 }
 
-async function waitForLock(path: string, { observer, signal }: Waiting, beforeTry: () => unknown): Promise<Lock> {
+async function waitForLock(path: string, { observer, signal }: Waiting, beforeTry?: () => unknown): Promise<Lock> {
   const wait = (waitMs: number) =>
     waitUntil({ waitMs, intervalMs: POLL_MS, signal }, () => {
-      beforeTry()
+      beforeTry?.()
       return tryLock(path)
     })
   const soon = await wait(QUIET_MS)

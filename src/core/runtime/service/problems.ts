@@ -6,8 +6,8 @@ import { fieldsIn } from '../../../base/json/record.ts'
 import { MAX_FILE_SIZE, readStoredRecord } from '../../../base/text/index.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { realPath } from '../../../base/system/programs.ts'
-import { isOnlyInStore, type MissingStore } from '../embedded/missing-store.ts'
-import { type OpenHub } from '../open-hub.ts'
+import type { MissingStore } from '../embedded/missing-store.ts'
+import type { OpenHub } from '../open-hub.ts'
 import { DATA_FILES } from './definition.ts'
 import { storeInServiceFile } from './files.ts'
 import {
@@ -83,7 +83,6 @@ export function findServiceLoss(hub: OpenHub): MissingStore | undefined {
       ...backupLocations(hub).map(restore),
       startOver(hub),
     ].join('\n'),
-    lost: hub.hub.entries.filter(isOnlyInStore).map((entry) => entry.id),
     isError: true,
   }
 }

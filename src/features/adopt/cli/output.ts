@@ -20,9 +20,6 @@ const LASTING: ReadonlyMap<Step['kind'], string> = new Map([
   ['tests', 'tests'],
 ])
 
-const inWorkTree = (): string =>
-  `The imported values exist only in .plenum, which \`git clean -fdx\` deletes. To store them elsewhere, add \`store: NAME\` to plenum.yaml and run ${plenum('init')} (docs/reference/cli.md#the-embedded-store). To save a copy, run ${plenum('backup')}.`
-
 export function showSummary({ files, vault, remarks, findings }: Proposal, screen: Screen): void {
   for (const { code, where, id, text, hint } of findings)
     if (code === 'import-conn-type') screen.warn(visible(`${where}: ${id}: ${text}`), hint, code)
@@ -86,7 +83,6 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
     })
   if (shown.length > 0) screen.say(`${adopted ? '' : '\nNotes:\n'}${list(shown, () => '-')}`)
   if (next.length > 0 && !left.some(({ kind }) => kind === 'wiring' || kind === 'proof')) screen.say(`\n${start}`)
-  if (adopted && adoption.isStoreInWorkTree === true) screen.say(`\n${inWorkTree()}`)
   if (adopted) return
   const predicted = adoption.wouldStop ? 'nothing would change before these steps' : 'these steps would remain'
   const title = status === 'planned' ? `Without --dry-run, ${predicted}:` : bad('Not adopted:')

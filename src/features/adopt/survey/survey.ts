@@ -56,9 +56,10 @@ import { type DeclaredInPlace, declareInPlace } from '../in-place/declare-entrie
 import { backendsOf, findInPlace } from './find-in-place.ts'
 import { withInPlace } from '../in-place/model/choice.ts'
 import { readEntryOrNothing, requireOwnVault } from '../store/own-vault.ts'
-import { homesIn, hasStore, newStoreName } from '../../../core/runtime/store-location.ts'
 import { requireNoCopiedBackend } from '../../../core/runtime/backend-choice.ts'
-import { runPath } from '../../../core/runtime/run-folder.ts'
+import { homesIn, hasStore, locateStores, newStoreName } from '../../../core/runtime/store-location.ts'
+import { processEnvOf } from '../../../core/runtime/process-env.ts'
+import { configFolder } from '../../../core/runtime/config-folder.ts'
 import { readingOfSecrets } from './secret-variables.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
@@ -172,7 +173,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     ...(chosen && {
       amend: (text, isNew) => withInPlace(amendForFlags(text, isNew), chosen, options.environment, isNew),
     }),
-    ...(!isChart && !chosen && { amend: namingStore(first) }),
+    ...(!isChart && !chosen && { amend: namingStore(first, processEnvOf(options)) }),
     hub: path,
     processEnv: first.env.all(),
     seenVersion: inFiles.airflow,
@@ -348,9 +349,10 @@ function requireServices(project: Project, named: readonly string[]): void {
     )
 }
 
-/** A new hub without containers keeps its store outside the work tree, unless `.plenum` still has one. */
-function namingStore({ folder, hasContainers }: Project): (text: string, isNew: boolean) => string {
-  const isNamed = !hasContainers && !homesIn(runPath(folder)).some(hasStore)
+/** A new hub without containers names its store, unless the folder still has one of its own. */
+function namingStore({ folder, hasContainers }: Project, env: NodeJS.ProcessEnv): (text: string, isNew: boolean) => string {
+  const own = locateStores({ hub: { folder }, config: configFolder({ env }) })
+  const isNamed = !hasContainers && !homesIn(own.folder).some(hasStore)
   const name = newStoreName(hubNameOf(basename(folder)))
   return (text, isNew) => (isNew && isNamed ? text.replace(/^hub: .*\n/m, `$&store: ${name}\n`) : text)
 }

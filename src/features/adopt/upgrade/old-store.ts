@@ -76,7 +76,7 @@ function recordedKeys({ draft }: Project): string {
 /** Several folders can share a named store, and each of them needs its own copy. */
 function embeddedMarker({ hub, run }: OpenHub): string {
   const digest = createHash('sha256').update(realPath(hub.folder)).digest('hex').slice(0, 16)
-  return join(run.home, run.data === run.path ? MOVED : `${MOVED}-${digest}`)
+  return join(run.home, hub.store === undefined ? MOVED : `${MOVED}-${digest}`)
 }
 
 /** Keeps `plenum up` from copying this folder's old stores, or from missing them. @throws {CommandError} */
@@ -95,7 +95,8 @@ export function findUnmoved(hub: OpenHub, project: Project): OldKind | undefined
   // An undone adoption leaves the keys behind, but removes the variable.
   const isAbandoned = isEmbedded && recorded === '' && existsSync(project.at(project.draft.dotenv))
   if (keys !== undefined && !isAbandoned) return existsSync(join(keys, MOVED)) ? undefined : 'compose'
-  return isEmbedded && !existsSync(embeddedMarker(hub)) ? 'embedded' : undefined
+  const isMoved = [join(hub.run.home, MOVED), embeddedMarker(hub)].some((file) => existsSync(file))
+  return isEmbedded && !isMoved ? 'embedded' : undefined
 }
 
 /** Whether this folder had a store whose values are not in the service. They may be newer than those in any file. */

@@ -87,7 +87,6 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
       unchanged: [],
       declined: [],
       reset: [`replace the missing store of environment ${options.environment} with an empty one`],
-      moved: [`move the store to ${store}`],
       shared: [`let commands in this folder read and change the secrets stored in ${store}`],
     }
     return concludeDryRun(screen, changes[attached.outcome], { file: found.file })
@@ -96,7 +95,6 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
     unchanged: `${shown(found.file)} already exists; nothing was changed`,
     declined: 'nothing was changed',
     reset: `environment ${options.environment} will start with an empty store`,
-    moved: `moved the store to ${store}`,
     shared: `this folder now uses the store in ${store}; run ${plenum('up')} to write Airflow's settings`,
   }
   screen.say(messages[attached.outcome])

@@ -10,7 +10,7 @@ import type { Observer, OperationEvent } from '../../../core/runtime/observer.ts
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { prepareHome } from '../../../core/runtime/store-location.ts'
+import { prepareStart } from '../../../core/runtime/embedded/turn.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 
 /** A message from the child to the parent. Any warnings come first, followed by one `up` or `failed` message. */
@@ -34,7 +34,7 @@ const MAIN = fileURLToPath(
  * @throws {CommandError} if the child exits before it is ready
  */
 export async function startDetached(hub: OpenHub, screen: Screen, options: readonly string[]): Promise<Detached> {
-  prepareHome(hub)
+  await prepareStart(hub, { observer: screen })
   const log = openSync(hub.run.serverLog, 'w', 0o600)
   const args = ['up', '-e', hub.environment, '--no-color', '--report-to-parent', ...options]
   const child = spawn(process.execPath, [...process.execArgv, MAIN, ...args], {

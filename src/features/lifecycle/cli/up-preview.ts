@@ -4,9 +4,9 @@ import { dirname } from 'node:path'
 import { plural } from '../../../base/text/plural.ts'
 import { renderPlan } from '../../../core/plan/index.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
-import { hasStore } from '../../../core/runtime/store-location.ts'
 import { storesLogin } from '../../../core/runtime/stored-logins.ts'
 import { accessOf, centralReader, roleOf } from '../../../hub/index.ts'
+import { hasStore, locateStores } from '../../../core/runtime/store-location.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { PreparationPreview } from '../prepare-hub.ts'
 import { findServiceStore } from '../../../core/runtime/service/store.ts'
@@ -36,9 +36,12 @@ export function showPreparation(
   ].filter((change) => change !== false)
 }
 
-function embeddedStart({ run }: OpenHub, how: string): string[] {
+function embeddedStart(hub: OpenHub, how: string): string[] {
+  const { run } = hub
+  const { kind, named } = locateStores(hub)
+  const move = kind === 'unmoved' ? [`move the store from ${shown(run.path)} to ${named}`] : []
   const create = `create the embedded server's store in ${shown(run.vault)} and generate an unseal key`
-  return [...(hasStore(run.home) ? [] : [create]), `start the embedded server ${how}`]
+  return [...move, ...(hasStore(run.home) ? [] : [create]), `start the embedded server ${how}`]
 }
 
 function serviceStart(hub: OpenHub, how: string): string[] {
