@@ -22,7 +22,7 @@ const outliveToken = () => sleep(TOKEN_SECONDS * 1000 + 500)
 async function bringUp() {
   const hub = hubFolder(mkdtempSync(join(tmpdir(), 'plenum-credentials-')))
   onTestFinished(() => rmSync(hub.folder, { recursive: true, force: true }))
-  vi.stubEnv('XDG_CONFIG_HOME', hub.env['XDG_CONFIG_HOME'])
+  vi.stubEnv('XDG_CONFIG_HOME', hub.env['XDG_CONFIG_HOME']).stubEnv('HOME', hub.env['HOME'])
   const other = process.env['PLENUM_TEST_VAULT_ADDR'] === undefined ? undefined : await openTarget()
   writeFileSync(
     join(hub.folder, 'plenum.yaml'),

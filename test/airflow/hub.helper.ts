@@ -48,7 +48,10 @@ export function hubFolder(folder: string): HubFolder {
     up: () => succeed('up', '--detach', '--port', '0'),
     down: () => succeed('down'),
     operator() {
-      const server = JSON.parse(readFileSync(join(storesOf(folder, env), 'server.json'), 'utf8')) as Record<string, unknown>
+      const server = JSON.parse(readFileSync(join(storesOf(folder, env), 'server.json'), 'utf8')) as Record<
+        string,
+        unknown
+      >
       const credentials = join(env.XDG_CONFIG_HOME, 'plenum/credentials', String(server['storeId']), 'operator')
       const credential = (name: string): string => readFileSync(join(credentials, name), 'utf8').trim()
       return new VaultClient({

@@ -79,10 +79,9 @@ describe('fails cleanly when the user may not', () => {
     },
     {
       name: 'write a new key',
-      forbid: ({ run, home }) => {
-        rmSync(run, { recursive: true })
-        rmSync(join(home, 'config'), { recursive: true })
-        chownSync(home, 0, 0)
+      forbid: ({ vault, unseal }) => {
+        rmSync(vault, { recursive: true })
+        chownSync(unseal, 0, 0)
       },
       message: /cannot write the key file .*EACCES.*\n +check the owner of the key file's folder/,
     },

@@ -30,6 +30,21 @@ it('restores a lost store with the command that the error offers, and reapplies 
   await expect(read('removed')).rejects.toThrow(/NoneType|Forbidden/)
 })
 
+it('restores a fresh clone in an empty home folder from the backup and its private key', async ({ skip }) => {
+  skip(NO_COMPOSE !== undefined, NO_COMPOSE)
+  const user = userWith(join(import.meta.dirname, 'service-project'), `laptop-${Date.now()}`)
+  onTestFinished(() => user.remove())
+  await user.run(`AIRFLOW_VAR_TIDE=high plenum up
+    echo made-up | plenum add variable kept --yes
+    plenum backup --to ~/safe --new-key ~/backup.key
+    if grep -rF "$(cat ~/.config/plenum/services/*/server/seal.key)" ~/safe; then exit 1; fi
+    plenum down; docker compose down
+    rm -r .plenum ~/.local/share/plenum ~/.config/plenum
+    plenum backup restore --from ~/safe --identity ~/backup.key --yes
+    plenum up --detach; docker compose up -d --force-recreate reader`)
+  expect((await user.run('docker compose exec -T reader python - kept <variable.py')).stdout).toBe('made-up\n')
+})
+
 it('gives the temporary server no network and no host folder, and hides its key from Docker', async ({ skip }) => {
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
   const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' })

@@ -48,7 +48,7 @@ beforeAll(async () => {
     `version: 1\nhub: lib\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\n  local: { vault: embedded }\nprojects: { trading: { variables: { symbols: AAPL } } }\n`,
   )
   vi.stubEnv('VAULT_TOKEN', server.rootToken.reveal())
-  vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config'))
+  vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config')).stubEnv('XDG_DATA_HOME', join(work, 'data'))
 })
 afterAll(async () => {
   vi.unstubAllEnvs()

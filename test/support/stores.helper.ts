@@ -31,5 +31,6 @@ export function reservePort(folder: string, env: NodeJS.ProcessEnv, port: number
 export function putInWorkTree(folder: string, env: NodeJS.ProcessEnv): void {
   const [data, run] = [storesOf(folder, env), join(folder, '.plenum')]
   cpSync(data, run, { recursive: true })
-  for (const path of [data, join(run, 'store'), configFolder({ env }).knownStores]) rmSync(path, { recursive: true, force: true })
+  for (const path of [data, join(run, 'store'), configFolder({ env }).knownStores])
+    rmSync(path, { recursive: true, force: true })
 }

@@ -49,7 +49,7 @@ export function useTeamsTarget(): void {
     work = mkdtempSync(join(tmpdir(), 'plenum-teams-'))
     target = await openTarget({ auditFolder: work })
     vi.stubEnv('VAULT_TOKEN', target.token)
-    vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config'))
+    vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config')).stubEnv('XDG_DATA_HOME', join(work, 'data'))
   })
   afterAll(async () => {
     vi.unstubAllEnvs()

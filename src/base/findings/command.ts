@@ -139,11 +139,11 @@ export const COMMAND = {
   },
   'up-detached-failed': {
     happened: 'the background process exited before the server was ready',
-    fix: 'find the cause in the store\'s `server.log`, fix it, and run `plenum up` again',
+    fix: "find the cause in the store's `server.log`, fix it, and run `plenum up` again",
   },
   'down-timeout': {
     happened: 'the server did not stop within 15 s',
-    fix: 'check the store\'s `server.log` for the cause. You can stop the server with `kill -9` without losing any acknowledged writes',
+    fix: "check the store's `server.log` for the cause. You can stop the server with `kill -9` without losing any acknowledged writes",
   },
   'python-not-started': {
     happened: 'the Python interpreter passed to `plenum verify --airflow` cannot be started',

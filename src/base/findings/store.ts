@@ -36,7 +36,7 @@ export const STORE = {
   'store-vanished': {
     happened:
       'the store for this environment is missing from this machine. For the OpenBao service, missing data or a missing key is always an error. For the embedded server, it is an error if `plenum.yaml` declares entries whose values existed only in the missing data',
-    fix: '[restore a backup](../operate/backup.md#restore-an-embedded-store), or accept the loss with `plenum init --new-store`',
+    fix: '[restore a backup](../operate/backup.md#restore-a-laptop), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
     happened:
@@ -49,7 +49,8 @@ export const STORE = {
     fix: 'if both folders contain the same hub, run `plenum up` to [share the store](cli.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name or delete `.plenum/store`, or run `plenum init --new-store` for the service',
   },
   'store-unmoved': {
-    happened: 'the embedded stores must leave `.plenum` before a server starts, but one is in use, or the destination exists',
+    happened:
+      'the embedded stores must leave `.plenum` before a server starts, but one is in use, or the destination exists',
     fix: 'stop the servers of all embedded environments (`vault/server.lock` names the process), or set `store` in `plenum.yaml` to an unused name',
   },
   'store-foreign': {

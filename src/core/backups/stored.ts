@@ -16,7 +16,8 @@ import { newestFirst } from './order.ts'
 
 /** The description of a backup, as stored in `NAME.json`. Times are in Unix ms. */
 export interface Backup {
-  readonly version: 1
+  /** 2 if there is an `unsealKey`, which a reader of version 1 would drop when it rewrites the description. */
+  readonly version: 1 | 2
   readonly name: string
   readonly hub: string
   readonly environment: string
@@ -51,6 +52,8 @@ export interface Backup {
    * encrypted the same way as the snapshot, and base64-encoded.
    */
   readonly login?: string | undefined
+  /** The key of the embedded store or the compose service, encrypted and encoded like `login`. */
+  readonly unsealKey?: string | undefined
   /**
    * The number of entries that plenum.yaml declared, and how many of them were missing from Vault. Absent in backups
    * from older releases.
@@ -82,7 +85,7 @@ const word = z.string().regex(/^[\w.-]+$/)
 const time = z.number().min(0).max(8e15)
 
 const DESCRIPTION: z.ZodType<Backup> = z.object({
-  version: z.literal(1),
+  version: z.literal([1, 2]),
   name: z.string().regex(NAME),
   hub: word,
   environment: word,
@@ -104,6 +107,7 @@ const DESCRIPTION: z.ZodType<Backup> = z.object({
   bytes: z.int().min(0).max(MAX_BACKUP_SIZE),
   sha256: word,
   login: z.base64().optional(),
+  unsealKey: z.base64().optional(),
   declared: z.object({ total: z.int().min(0), missing: z.int().min(0) }).optional(),
   proof: z.object({ at: time, entries: z.int(), versions: z.int(), changedSince: z.int() }).optional(),
 })
@@ -194,7 +198,7 @@ export async function findStored(place: Destination, given: string): Promise<Bac
   if (data?.name === name) return data
   throw new BackupError(
     'backup-format',
-    `${name}.json in ${place.address} is not a valid backup description (expected format version 1)`,
+    `${name}.json in ${place.address} is not a valid backup description (expected format version 1 or 2)`,
   )
 }
 

@@ -84,7 +84,9 @@ export function readStoreName(hubFolder: string): string | undefined {
 }
 
 export function writeStoreName({ hub, run }: StoreOwner & { readonly run: RunFolder }): void {
-  if (hub.store === undefined) writePrivateFile(storeNameFile(hub.folder), `${basename(run.data)}\n`)
+  if (hub.store !== undefined || run.data === run.path) return
+  prepareRunFolder(run)
+  writePrivateFile(storeNameFile(hub.folder), `${basename(run.data)}\n`)
 }
 
 /** While this file exists in a store's folder, the `.plenum` that it names still has old copies of the store's files. */

@@ -1,7 +1,7 @@
 /** Opens the backup destination, lists its backups, and fetches and decrypts the requested one. */
 import { decryptWith } from '../../base/encryption/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { visible } from '../../base/sensitive/index.ts'
+import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -66,6 +66,8 @@ export interface Fetched {
   readonly backup: Backup
   readonly snapshot: Buffer
   readonly login: Credentials | undefined
+  /** The key of that seal, if the backup has it. */
+  readonly unsealKey: Sensitive<Buffer> | undefined
 }
 
 export function placeOf({ env }: OpenHub, options: BackupPlaceOptions): Destination {
@@ -217,5 +219,7 @@ export async function openBackup(hub: OpenHub, backup: Backup, options: StoredBa
   if (!(await isCompleteSnapshot(snapshot)))
     throw new BackupError('backup-damaged', `the snapshot in ${backup.name} is truncated`)
   const login = backup.login === undefined ? undefined : decodeLogin(await decrypt(Buffer.from(backup.login, 'base64')))
-  return { backup, snapshot, login }
+  const storedKey = options.seal === undefined ? backup.unsealKey : undefined
+  const unsealKey = storedKey === undefined ? undefined : sensitive(await decrypt(Buffer.from(storedKey, 'base64')))
+  return { backup, snapshot, login, unsealKey }
 }

@@ -1,6 +1,6 @@
 /**
  * The keys needed to open a backup. A recipient's private key decrypts the file. The server's seal or key shares then
- * unlock the snapshot inside.
+ * unlock the snapshot inside. A backup of a Vault on this machine includes that key, encrypted for the same recipients.
  */
 import type { Identities } from '../../base/encryption/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'

@@ -26,7 +26,7 @@ import type { Fetched } from './find.ts'
 import { serveInstalled, singleNode } from './install.ts'
 import type { Replaced, RestoreRun } from './restore-options.ts'
 import { withScratchService } from './scratch-service.ts'
-import { requireKeyFile, withScratchStore } from './scratch-store.ts'
+import { storeKeyOf, withScratchStore } from './scratch-store.ts'
 import { serviceKeyOf } from './service-key.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -95,7 +95,7 @@ export async function serveRestored(hub: OpenHub, { observer, signal }: Operatio
 async function openOwn(hub: OpenHub, fetched: Fetched, options: RestoreRun): Promise<Opened> {
   const { backup, snapshot } = fetched
   const { observer, signal } = options
-  const sealKey = serviceKeyOf(hub, backup, options)
+  const sealKey = serviceKeyOf(hub, fetched, options)
   const notes = await withScratchService({ ...hub, observer, signal }, fetched, options, async (client) => {
     warnIfIncomplete(observer, backup.name, await readDeclared(hub, client, options))
     return warnOfActiveEngines(fetched, await readEngines(client, signal), options)
@@ -112,7 +112,7 @@ async function openOwn(hub: OpenHub, fetched: Fetched, options: RestoreRun): Pro
 async function openEmbedded(hub: OpenHub, fetched: Fetched, options: RestoreRun): Promise<Opened> {
   const { name } = fetched.backup
   const { observer, signal } = options
-  requireKeyFile(hub, fetched.backup, options)
+  storeKeyOf(hub, fetched, options).fill(0)
   const content = await withScratchStore(hub, fetched, options, async (client) => {
     warnIfIncomplete(observer, name, await readDeclared(hub, client, options))
     return readContent(hub, client, signal)
@@ -124,7 +124,7 @@ async function openEmbedded(hub: OpenHub, fetched: Fetched, options: RestoreRun)
   )
   return {
     step: `restore all entries and their history from ${name}`,
-    notes: ['the restored store has a new unseal key: take a backup, and save the key file that it names'],
+    notes: [],
     sealKey: newSealKey(),
     fill: async (draft) => void (await writeContent(draft, content, 'old')),
   }

@@ -1,11 +1,11 @@
 /**
- * Restores the embedded store of `plenum up`. Builds the new store next to the old one, and checks that the key file
+ * Restores the embedded store of `plenum up`. Builds the new store next to the old one, and checks that the key
  * unseals the backup. Only then are the two stores swapped. The old store is renamed, not deleted.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { sensitive } from '../../base/sensitive/index.ts'
-import { readKeyFile, startServer, writeKeyFile } from '../../server/index.ts'
+import { startServer, writeKeyFile } from '../../server/index.ts'
 import { readMounts, restoreSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
@@ -19,7 +19,7 @@ import { beginRestore, readOnlySession, requireOverwrite } from './begin-restore
 import { readDeclared, warnIfIncomplete } from './declared.ts'
 import type { Fetched } from './find.ts'
 import type { Replaced, RestoreRun } from './restore-options.ts'
-import { requireKeyFile, withScratchStore } from './scratch-store.ts'
+import { storeKeyOf, withScratchStore } from './scratch-store.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -40,17 +40,17 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
   const aside = existsSync(run.vault) ? `${run.vault}.before-${Date.now()}` : undefined
   if (aside !== undefined) requireOverwrite(hub, backup.name, options)
   const keyFile = hub.config.unsealKey(backup.origin)
-  const seal = requireKeyFile(hub, backup, options)
-  const declared = await withScratchStore(hub, fetched, { ...options, seal }, async (client) => {
+  storeKeyOf(hub, fetched, options).fill(0)
+  const declared = await withScratchStore(hub, fetched, options, async (client) => {
     await readMounts(client)
     return readDeclared(hub, client, options)
   })
   warnIfIncomplete(options.observer, backup.name, declared)
   const moved = aside === undefined ? [] : [`move the current store to ${shown(aside)}`]
-  const copied = options.isDryRun && seal !== keyFile ? [`copy the unseal key to ${shown(keyFile)}`] : []
+  const copied = options.isDryRun && !existsSync(keyFile) ? [`copy the unseal key to ${shown(keyFile)}`] : []
   if (!(await options.approve([...copied, ...moved, `restore everything from ${backup.name}`], shown(run.vault))))
     return { outcome: 'declined', name: backup.name, notes: [] }
-  const key = readKeyFile(seal, backup.origin)
+  const key = storeKeyOf(hub, fetched, options)
   writeKeyFile(keyFile, key, backup.origin)
   key.fill(0)
   prepareHome(hub)

@@ -22,7 +22,7 @@ export async function withScratchService<T>(
   work: (client: VaultClient) => Promise<T>,
 ): Promise<T> {
   const { backup } = fetched
-  const sealKey = serviceKeyOf(hub, backup, keys)
+  const sealKey = serviceKeyOf(hub, fetched, keys)
   const snapshot = await readRaftSnapshot(fetched.snapshot, backup.name)
   return withScratchContainer(await prepareEngine(hub, hub), sealKey, async ({ address, socketPath, log }) => {
     const inside = await endpointAt(address, 'the temporary server', {})

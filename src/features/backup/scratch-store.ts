@@ -48,8 +48,9 @@ async function serve<T>(content: Content, backup: Backup, findKey: () => Promise
   }
 }
 
-/** Returns the file with the unseal key of an embedded store's backup. @throws {CommandError} */
-export function requireKeyFile(hub: OpenHub, backup: Backup, options: BackupKeys): string {
+/** Returns the unseal key of an embedded store's backup. The caller must zero it. @throws {CommandError | KeyFileError} */
+export function storeKeyOf(hub: OpenHub, { backup, unsealKey }: Fetched, options: BackupKeys): Buffer {
+  if (options.seal === undefined && unsealKey !== undefined) return Buffer.from(unsealKey.reveal())
   const keyFile = hub.config.unsealKey(backup.origin)
   const { seal = keyFile } = options
   if (!existsSync(seal))
@@ -60,13 +61,13 @@ export function requireKeyFile(hub: OpenHub, backup: Backup, options: BackupKeys
         hint: `pass your copy of the key with --seal FILE; on the machine that took the backup, the key is in ~/.config/plenum/unseal/${basename(keyFile)}`,
       },
     )
-  return seal
+  return readKeyFile(seal, backup.origin)
 }
 
 async function keyOf(hub: OpenHub, fetched: Fetched, keys: BackupKeys): Promise<Buffer> {
-  const { backup } = fetched
-  const file = keys.seal ?? hub.config.unsealKey(backup.origin)
-  if (keys.seal !== undefined || existsSync(file)) return readKeyFile(file, backup.origin)
+  const { backup, unsealKey } = fetched
+  if (keys.seal !== undefined) return readKeyFile(keys.seal, backup.origin)
+  if (unsealKey !== undefined || existsSync(hub.config.unsealKey(backup.origin))) return storeKeyOf(hub, fetched, keys)
   const quorum = new Quorum()
   for (const share of await sharesOf(hub, fetched, keys)) quorum.add(decodeShare(share.reveal()))
   const key = await quorum.combine()

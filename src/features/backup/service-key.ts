@@ -21,12 +21,19 @@ export function keyDigestOf(sealKey: string | undefined): string | undefined {
   return createHmac('sha256', readSealKey({ sealKey }).reveal()).update('plenum backup').digest('hex').slice(0, 32)
 }
 
-/** Without `seal`, searches all stores on this machine, because a replaced store keeps its key. @throws {CommandError} */
+/**
+ * If the backup lacks its key, searches all stores on this machine, because a replaced store keeps its key.
+ * @throws {CommandError}
+ */
 export function serviceKeyOf(
   { config }: Pick<OpenHub, 'config'>,
-  { name, keyDigest }: Backup,
+  {
+    backup: { name, keyDigest },
+    unsealKey,
+  }: { readonly backup: Backup; readonly unsealKey?: Sensitive<Buffer> | undefined },
   { seal }: Pick<BackupKeys, 'seal'>,
 ): Sensitive<string> {
+  if (seal === undefined && unsealKey !== undefined) return unsealKey.map(String)
   const stores = existsSync(config.serviceKeys) ? readdirSync(config.serviceKeys) : []
   const files = seal === undefined ? stores.map((id) => servicePaths(config, id).sealKey) : [seal]
   const sealKey = files.find((file) => keyDigestOf(file) === keyDigest)

@@ -6,12 +6,14 @@
  * the snapshot.
  */
 import { AUTH_MOUNT } from '../../hub/index.ts'
-import { sensitive } from '../../base/sensitive/index.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { destroySecretId, generateSecretId, readRoleId, saveSnapshot, VaultError } from '../../vault/index.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { readSealKey } from '../../core/runtime/service/login.ts'
 import { withVaultAsIs } from './running-vault.ts'
+import { serviceKeyFile } from './service-key.ts'
 import { isCompleteSnapshot } from '../../core/backups/archive.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
@@ -85,4 +87,14 @@ async function destroyLogin({ client }: Session, role: string, accessor: string)
     // destroyed it, or an earlier attempt succeeded and its response was lost.
     if (!(error instanceof VaultError && error.errors.join().includes('failed to find accessor'))) throw error
   }
+}
+
+/** Returns the key of a Vault on this machine. Any other Vault's keys stay with their holders. */
+export async function localUnsealKey(session: Session, storeId: string): Promise<Sensitive<Buffer> | undefined> {
+  if (session.endpoint.kind === 'embedded') {
+    const { readKeyFile } = await import('../../server/index.ts')
+    return sensitive(readKeyFile(session.config.unsealKey(storeId), storeId))
+  }
+  const sealKey = serviceKeyFile(session)
+  return sealKey === undefined ? undefined : readSealKey({ sealKey }).map((key) => Buffer.from(key))
 }

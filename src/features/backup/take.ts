@@ -27,7 +27,7 @@ import { prove } from './restore-test.ts'
 import { mark, record } from './record.ts'
 import { lacksLocalStore, noLocalStore } from './running-vault.ts'
 import { keyDigestOf, serviceKeyFile } from './service-key.ts'
-import { asBackup, encodeLogin, takeSnapshot } from './snapshot.ts'
+import { asBackup, encodeLogin, localUnsealKey, takeSnapshot } from './snapshot.ts'
 import { sha256 } from '../../core/backups/archive.ts'
 import { BackupError, reasonOf } from '../../core/backups/errors.ts'
 import type { Destination } from '../../core/backups/destination.ts'
@@ -63,8 +63,6 @@ export interface BackupTaken {
   readonly retained: readonly string[]
   /** The parts that a backup of a store on this machine does not include. */
   readonly notIncluded?: {
-    /** The file of the unseal key, which a restore needs. */
-    readonly keyFile: string
     /** The other environments that have a store on this machine. */
     readonly environments: readonly string[]
   }
@@ -92,7 +90,7 @@ export function takeBackup(hub: OpenHub, options: BackupOptions): Promise<Backup
     if (options.prove === true) backup = await runRequestedRestoreTest(session, place, saved, options)
     else if (taken.isTestDue) backup = await runDueRestoreTest(session, place, saved, options)
     const pruned = await prune(place, backup, taken.expiredBy(backup))
-    return { backup, place: place.address, ...pruned, ...leftOutOf(hub, backup) }
+    return { backup, place: place.address, ...pruned, ...leftOutOf(hub) }
   })
 }
 
@@ -168,14 +166,14 @@ async function withNewBackup<T>(
   })
 }
 
-function leftOutOf(hub: OpenHub, { origin }: Backup): Pick<BackupTaken, 'notIncluded'> {
+function leftOutOf(hub: OpenHub): Pick<BackupTaken, 'notIncluded'> {
   if (!usesLocalVault(hub)) return {}
   const services = [...hub.hub.environments].flatMap(([environment, { kind }]) =>
     kind === 'service' && findServiceStore({ ...hub, environment }) !== undefined ? environment : [],
   )
   const embedded = embeddedOf(hub.hub).filter((name) => hasStore(runOf(hub, name).home))
   const environments = [...embedded, ...services].filter((name) => name !== hub.environment)
-  return { notIncluded: { keyFile: serviceKeyFile(hub) ?? hub.config.unsealKey(origin), environments } }
+  return { notIncluded: { environments } }
 }
 
 function warnOfRestore({ observer }: BackupOptions): void {
@@ -240,9 +238,10 @@ export async function save(
   const { type, shares, threshold, storageType, clusterId } = await sealStatus(session.client, session.signal)
   if (clusterId === undefined) throw new BackupError('vault-sealed', 'Vault was sealed during the backup')
   const encrypted = await encryptFor(recipients, snapshot)
+  const unsealKey = await localUnsealKey(session, clusterId)
   const owner = { hub: session.hub.name, environment: session.environment }
   const backup: Backup = {
-    version: 1,
+    version: unsealKey === undefined ? 1 : 2,
     name: backupName(owner, takenAt),
     ...owner,
     takenAt,
@@ -262,6 +261,7 @@ export async function save(
     sha256: sha256(encrypted),
     declared: declared && { total: declared.total, missing: declared.missing },
     login: login === undefined ? undefined : (await encryptFor(recipients, encodeLogin(login))).toString('base64'),
+    unsealKey: unsealKey && (await encryptFor(recipients, unsealKey.reveal())).toString('base64'),
   }
   const isStored = session.isDryRun !== true
   if (isStored) await store(place, backup, encrypted)
@@ -270,7 +270,7 @@ export async function save(
     rememberDestination(session, place)
     await copyRevocationLog(session, place, earlier)
   }
-  return { backup, snapshot, login, state }
+  return { backup, snapshot, login, unsealKey, state }
 }
 
 /**

@@ -2,11 +2,7 @@
  * Handles `plenum init` in a folder that already has a plenum.yaml. Connects the folder to the store (the embedded
  * server's data folder) that plenum.yaml names.
  */
-import {
-  findEmbeddedLoss,
-  forgetStore,
-  shareStore,
-} from '../../core/runtime/embedded/missing-store.ts'
+import { findEmbeddedLoss, forgetStore, shareStore } from '../../core/runtime/embedded/missing-store.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
 import {
   embeddedOf,
@@ -35,8 +31,7 @@ export interface AttachOptions extends EnvironmentOptions {
 }
 
 export type Attached =
-  | { readonly outcome: 'unchanged' | 'declined' | 'reset' }
-  | { readonly outcome: 'shared'; readonly store: string }
+  { readonly outcome: 'unchanged' | 'declined' | 'reset' } | { readonly outcome: 'shared'; readonly store: string }
 
 /**
  * Connects an existing plenum.yaml to its store, the embedded server's data folder. Never deletes a store and never

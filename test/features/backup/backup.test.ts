@@ -137,7 +137,7 @@ it("prunes the oldest backups, but keeps the restore-tested one, another store's
     join(how.place, `${foreign}.json`),
     JSON.stringify({ ...proven, name: foreign, takenAt: 1, sequence: undefined, origin: 'other' }),
   )
-  writeFileSync(join(how.place, `${newer}.json`), JSON.stringify({ ...proven, name: newer, version: 2 }))
+  writeFileSync(join(how.place, `${newer}.json`), JSON.stringify({ ...proven, name: newer, version: 3 }))
   await take()
   const last = await take()
   expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([last.name, proven.name, foreign])
@@ -294,7 +294,7 @@ it('distinguishes a missing, unreadable or altered version from later writes', a
 })
 
 it('backs up a running hub from the command line, and restores it after a total loss', async () => {
-  const { place, hub, how, recipient, identity } = await laptop()
+  const { place, hub, how, recipient, identity, open } = await laptop()
   await plenum(place, [...UP, '--detach'])
   const taken = await plenum(place, ['backup', '--to', how.place, '--recipient', recipient, '--json'])
   const refused = await restoreBackup(hub, { ...how, replace: true }).catch(String)
@@ -303,32 +303,32 @@ it('backs up a running hub from the command line, and restores it after a total 
   const port = readFileSync(hub.run.portFile, 'utf8')
   expect(JSON.parse(taken.stdout)).toMatchObject({
     backup: { proof: { entries: 10, versions: 15 }, port: Number(port) },
-    notIncluded: { keyFile: keyFile(place), environments: [] },
+    notIncluded: { environments: [] },
   })
-  expect(taken.stderr).toMatch(/not in the backup: the unseal key[^]*--seal/)
+  const { key } = JSON.parse(readFileSync(keyFile(place), 'utf8'))
+  for (const form of [key, Buffer.from(key, 'hex').toString('base64')])
+    expect(taken.stdout + taken.stderr + textsIn(how.place)).not.toContain(form)
   expect(taken.stdout + taken.stderr + textsIn(how.place)).not.toContain(CANARY)
   for (const name of readdirSync(how.place)) expect(statSync(join(how.place, name)).mode & 0o77).toBe(0)
   await expect(restoreBackup(hub, how)).rejects.toThrow('already has an embedded store')
   expect(existsSync((await restoreBackup(hub, { ...how, replace: true })).before ?? '')).toBe(true)
 
-  const seal = join(place.home, 'kept.json')
-  renameSync(keyFile(place), seal)
-  for (const folder of [place.run, join(place.home, 'config')]) rmSync(folder, { recursive: true })
-  await expect(restoreBackup(hub, how)).rejects.toMatchObject({
-    code: 'key-file-missing',
-    hint: expect.stringContaining('--seal'),
-  })
+  for (const folder of [place.data, place.run, join(place.home, 'config')]) rmSync(folder, { recursive: true })
   await expect(proveBackup(hub, how)).rejects.toThrow('has no embedded store')
   await expect(restoreBackup(hub, { ...how, entry: 'any' })).rejects.toThrow('has no embedded store')
-  const restore = ['backup', 'restore', '--from', how.place, '--identity', identity, '--seal', seal, '--yes']
+  const restore = ['backup', 'restore', '--from', how.place, '--identity', identity, '--yes']
   const restored = await plenum(place, restore)
   expect(restored).toMatchObject({ status: 0, stderr: expect.stringContaining(`:${Number(port)}`) })
   expect(restored.stderr).toMatch(/plenum credentials renew[^]*airflow.cfg.*plenum adopt --yes/)
   expect(restored.stderr).not.toContain('backup-incomplete')
-  expect(readFileSync(hub.run.portFile, 'utf8')).toBe(port)
-  expect(await withVault({ hub, port: 0, observer: silent, work: (_, client) => valuesOf(client, REPORT) })).toEqual([
-    1, 2, 3, 4,
-  ])
+  expect(readFileSync(open().run.portFile, 'utf8')).toBe(port)
+  const values = await withVault({
+    hub: open(),
+    port: 0,
+    observer: silent,
+    work: (_, client) => valuesOf(client, REPORT),
+  })
+  expect(values).toEqual([1, 2, 3, 4])
 })
 
 it('lists the changes of a backup, a restore test and a restore in a dry run', async () => {

@@ -21,7 +21,7 @@ it("finds a stored backup's key among this machine's stores, and accepts no othe
   const place = folderDestination(join(import.meta.dirname, '../../vectors/backup'))
   const backup = await findStored(place, 'demo-service-20261225T035236.064Z')
   const [other, own] = ['1', '2'].map((id) => servicePaths(hub.config, id).sealKey)
-  const keyOf = async (seal?: string) => serviceKeyOf(hub, backup, { seal }).reveal()
+  const keyOf = async (seal?: string) => serviceKeyOf(hub, { backup }, { seal }).reveal()
   writeDurably(other, 'b'.repeat(64))
   await expect(keyOf()).rejects.toMatchObject({ code: 'key-file-missing' })
   writeDurably(own, `${'a'.repeat(64)}\n`)

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { foldersOf, newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 import { putInWorkTree } from '../../support/stores.helper.ts'
 
 usePlaces()
@@ -94,7 +94,8 @@ it('leads a worktree with its own values to a store that was named later', async
   const file = join(place.hub, 'plenum.yaml')
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^hub: .*\n/m, '$&store: quay\n'))
   await ok('apply --yes')
-  for (const line of [`-C ${tree} commit -qam mail`, 'commit -qam store', `-C ${tree} merge -q --no-edit main`]) git(line)
+  for (const line of [`-C ${tree} commit -qam mail`, 'commit -qam store', `-C ${tree} merge -q --no-edit main`])
+    git(line)
   const refused = await plenum({ ...place, hub: tree }, ['apply', '--yes'])
   const [, copy] = /store-unmoved[^]*`plenum (up --from .*)` there/.exec(refused.stderr)
   git('merge -q mail')

@@ -5,7 +5,15 @@ import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openLmdbStorage } from '../../../src/server/storage/index.ts'
 import { previewIn } from '../../support/dry-run.helper.ts'
-import { expectRefusal, foldersOf, newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
+import {
+  expectRefusal,
+  foldersOf,
+  newPlace,
+  type Place,
+  plenum,
+  UP,
+  usePlaces,
+} from '../../support/hub-place.helper.ts'
 import { startPlenum } from '../../support/plenum.helper.ts'
 import { putInWorkTree } from '../../support/stores.helper.ts'
 
@@ -30,9 +38,14 @@ async function filled(): Promise<Place> {
   return place
 }
 
-async function expectHistory(place: Place): Promise<void> {
-  expect(await valueOf(place)).toBe('planted-south')
+/** Starts no server, unlike `show --reveal`. */
+async function expectVersions(place: Place): Promise<void> {
   expect(JSON.parse(await ok(place, 'history region --json -q')).versions).toHaveLength(2)
+}
+
+async function expectHistory(place: Place): Promise<void> {
+  await expectVersions(place)
+  expect(await valueOf(place)).toBe('planted-south')
 }
 
 function copyOf(place: Place, suffix: string): Place {
@@ -65,7 +78,8 @@ describe('the store of a hub without `store`', () => {
     const place = await filled()
     const clone = copyOf(place, '-clone')
     gitClean(clone)
-    await ok(clone, 'set region value --yes', 'planted-other')
+    await ok(clone, 'add variable zone --yes', 'planted-other')
+    expect((await run(clone, 'show region --reveal')).stdout).toBe('')
     await expectHistory(place)
 
     const later = copyOf(place, '-later')
@@ -92,7 +106,7 @@ describe('the store of a hub without `store`', () => {
     const elsewhere = { ...copyOf(copy, '-far'), home: newPlace().home }
     expectRefusal(await run(elsewhere, 'apply --yes'), { message: /store-vanished/ })
     await ok(elsewhere, 'init --new-store')
-    await ok(elsewhere, 'set region value --yes', 'planted-other')
+    await ok(elsewhere, 'add variable zone --yes', 'planted-other')
   })
 })
 
@@ -121,7 +135,7 @@ describe('a store in .plenum', () => {
     for (const name of ['dev', 'prod'])
       fs.writeFileSync(join(place.run, `destinations.${name}.json`), '{"version":1,"destinations":[]}')
     const audited = fs.readFileSync(join(place.run, 'audit.log'), 'utf8')
-    await expectHistory(place)
+    await expectVersions(place)
     expect(await previewIn(dirname(place.hub), () => run(place, 'up --port 0 --dry-run'))).toContain(data)
     expect(fs.existsSync(data)).toBe(false)
 
@@ -133,6 +147,7 @@ describe('a store in .plenum', () => {
       ['destinations.prod.json'],
     ])
     await expectMoved(place)
+    await ok(place, UP.join(' '))
     expect(await ok(place, 'down')).toContain('stopped')
   })
 
@@ -161,7 +176,7 @@ describe('a store in .plenum', () => {
     )
     const options = { cwd: place.hub, env: foldersOf(place), node: ['--require', killer] }
     expect((await startPlenum(['apply', '--yes'], options).ended).status).toBeNull()
-    await expectHistory(place)
+    await expectVersions(place)
     await ok(place, 'apply --yes')
     await expectMoved(place)
   })
@@ -182,6 +197,6 @@ describe('a store in .plenum', () => {
     edit(place, 'hub: demo\n', '$&store: mine\n')
     fs.mkdirSync(join(dirname(place.data), 'mine'))
     expectRefusal(await run(place, 'apply --yes'), { message: /store-unmoved/ })
-    await expectHistory(place)
+    await expectVersions(place)
   })
 })

@@ -2,7 +2,7 @@
  * Runs the commands in docs/operate/incidents.md in order, on the embedded server.
  * `--yes` replaces the confirmation prompts.
  */
-import { appendFileSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
@@ -120,8 +120,6 @@ it('moves the values of a lost machine to a store that its keys and credentials 
   const read = (name) => readFileSync(join(own.run, 'credentials/dev/airflow', name), 'utf8')
   const stolen = JSON.stringify({ role_id: read('role_id'), secret_id: read('secret_id') })
   const keys = own.unseal
-  mkdirSync(join(own.hub, 'safe'))
-  copyFileSync(join(keys, readdirSync(keys)[0] ?? ''), join(own.hub, 'safe/ID.json'))
   for (const lost of [own.data, own.run, join(own.unseal, '..')]) rmSync(lost, { recursive: true })
   const file = join(own.hub, 'plenum.yaml')
   writeFileSync(file, readFileSync(file, 'utf8').replace('environments:\n', '$&  fresh: { vault: embedded }\n'))

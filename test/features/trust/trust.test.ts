@@ -328,7 +328,8 @@ it("does not mistake a committed .plenum for the user's own embedded server", as
   const folder = join(realpathSync(place.hub), '.plenum')
   // Used as a path, this store ID traverses from the unseal key folder to key.json.
   const server = { pid: process.pid, address: address(), storeId: '../../../../hub/key', folder }
-  write(folder, { 'server.json': JSON.stringify(server) })
+  const stores = { format: 'plenum-stores', version: 1, first: 'dev', copies: [] }
+  write(folder, { 'server.json': JSON.stringify(server), 'stores.json': JSON.stringify(stores) })
   const { stderr } = await run(place, 'uses', { VAULT_TOKEN: 'planted-token' })
   expect(stderr).toContain('[address-untrusted]')
   expect(received).toEqual([])

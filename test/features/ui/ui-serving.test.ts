@@ -60,7 +60,7 @@ async function ask(path: string, { body, ...options }: RequestOptions & { body?:
 
 beforeAll(async () => {
   vi.stubEnv('VAULT_TOKEN', 'token-of-the-process')
-  vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config'))
+  vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config')).stubEnv('XDG_DATA_HOME', join(work, 'data'))
   undeclared = await standIn('undeclared')
   const broken = await standIn('broken')
   const mutual = createTlsServer({ cert: tls.certificate, key: tls.key, ca: tls.certificate, requestCert: true })

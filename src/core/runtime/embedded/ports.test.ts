@@ -24,7 +24,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 function open(environment: string): OpenHub {
-  const hub = openHubText({ folder, file: join(folder, 'plenum.yaml') }, HUB, { environment }, silent, 'unchecked')
+  const options = { environment, processEnv: { HOME: join(folder, 'home') } }
+  const hub = openHubText({ folder, file: join(folder, 'plenum.yaml') }, HUB, options, silent, 'unchecked')
   prepareHome(hub)
   return hub
 }

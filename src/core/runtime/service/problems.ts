@@ -79,7 +79,7 @@ export function findServiceLoss(hub: OpenHub): MissingStore | undefined {
     message: `the ${what} of the store for ${hub.environment} is missing from ${where}`,
     hint: [
       'if you changed HOME, XDG_CONFIG_HOME or XDG_DATA_HOME, change it back',
-      ...(hasKey ? [] : [`the data and its backups need the key: put your copy at ${sealKey}`]),
+      ...(hasKey ? [] : [`if you have a copy of the key, put it at ${sealKey}`]),
       ...backupLocations(hub).map(restore),
       startOver(hub),
     ].join('\n'),

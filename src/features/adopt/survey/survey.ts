@@ -350,7 +350,10 @@ function requireServices(project: Project, named: readonly string[]): void {
 }
 
 /** A new hub without containers names its store, unless the folder still has one of its own. */
-function namingStore({ folder, hasContainers }: Project, env: NodeJS.ProcessEnv): (text: string, isNew: boolean) => string {
+function namingStore(
+  { folder, hasContainers }: Project,
+  env: NodeJS.ProcessEnv,
+): (text: string, isNew: boolean) => string {
   const own = locateStores({ hub: { folder }, config: configFolder({ env }) })
   const isNamed = !hasContainers && !homesIn(own.folder).some(hasStore)
   const name = newStoreName(hubNameOf(basename(folder)))

@@ -88,20 +88,9 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
     screen.say(
       'the bucket is versioned, so it still stores the deleted backups; to remove them, use a lifecycle rule that expires noncurrent versions',
     )
-  if (taken.notIncluded !== undefined) {
-    const { keyFile, environments } = taken.notIncluded
-    screen.say(`not in the backup: the unseal key ${keyFile}`)
-    screen.say(
-      '  a restore needs the unseal key and your private key: keep copies of both off this machine, separate from the backups',
-    )
-    screen.say(
-      `  to restore on a new machine: ${plenum('backup restore --from LOCATION --identity PRIVATE_KEY --seal UNSEAL_KEY')}`,
-    )
-    if (environments.length > 0)
-      screen.say(
-        `not in the backup: the stores of other environments (${environments.join(', ')}); back up each with -e`,
-      )
-  }
+  const { environments = [] } = taken.notIncluded ?? {}
+  if (environments.length > 0)
+    screen.say(`not in the backup: the stores of other environments (${environments.join(', ')}); back up each with -e`)
   screen.document({ ...taken, backup: published(taken.backup) })
   return 0
 }
@@ -284,7 +273,7 @@ async function run<T>(
 }
 
 function published(one: Backup): Backup {
-  return { ...one, login: undefined }
+  return { ...one, login: undefined, unsealKey: undefined }
 }
 
 function sizeOf({ bytes }: Backup): string {

@@ -30,7 +30,7 @@ const KEYS = {
     repeat: true,
   },
   '--dir <folder>': "the cluster's folder, with its seal and key shares (default: cluster/ENV)",
-  '--seal <file>': 'file with the unseal key (embedded store, service, `plenum server`) or the seal block (cluster)',
+  '--seal <file>': 'file with the seal block (cluster), or with the unseal key if the backup lacks it',
 } as const
 
 export const BACKUP_OPTIONS = {

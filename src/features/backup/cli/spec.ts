@@ -52,11 +52,11 @@ export const BACKUP_COMMAND = defineCommand({
       name: 'restore',
       summary: 'Restore a whole backup, or one entry with its history',
       description:
-        'Restores a backup into uninitialised nodes, so do not run `cluster init` first. The nodes must use the same seal as the cluster that was backed up. To restore an embedded store or the OpenBao service on a new machine, pass its unseal key with --seal. With --entry, Plenum restores only the lost versions of one entry, and writes them as new versions. A restore brings back whatever was revoked, removed or retired after the backup. Plenum lists those changes and reapplies them once you confirm. For rotated entries, Plenum also tests whether the restored values still work.',
+        'Restores a backup into uninitialised nodes, so do not run `cluster init` first. The nodes must use the same seal as the cluster that was backed up. An embedded store or the OpenBao service needs only the backup and its private key. With --entry, Plenum restores only the lost versions of one entry, and writes them as new versions. A restore brings back whatever was revoked, removed or retired after the backup. Plenum lists those changes and reapplies them once you confirm. For rotated entries, Plenum also tests whether the restored values still work.',
       arguments: NAME,
       options: RESTORE_OPTIONS,
       examples: [
-        'plenum backup restore --from /media/backups --identity backup.key --seal unseal-key.json',
+        'plenum backup restore --from /media/backups --identity backup.key',
         'plenum backup restore -e prod --from /var/backups/plenum --identity backup.key',
         'plenum backup restore -e prod --from /var/backups/plenum --identity backup.key --at 7d --entry trading_db',
       ],
