@@ -80,7 +80,8 @@ export const VAULT = {
     happened:
       'Vault could not serve the request. It returned a 5xx status on every attempt, the cluster had no active node for 30 s, or a node is lagging behind',
     fix: "check the server's log for the cause. In a cluster, a majority of the nodes must be running",
-    hint: "for the embedded server, check server.log in its store's folder, or the terminal where `plenum up` is running; for a cluster, run `plenum cluster status` and check for a full disk",
+    hint: (): string =>
+      `for the embedded server, check server.log in its store's folder, or the terminal where ${plenum('up')} is running; for a cluster, run ${plenum('cluster status')} and check for a full disk`,
   },
   'vault-malformed-answer': {
     happened: 'the server at this address did not return a valid Vault response',

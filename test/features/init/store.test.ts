@@ -175,7 +175,7 @@ it('does not create an empty store after `store` is added or removed', async () 
   addKey(unnamed)
   expectRefusal(await apply(unnamed), { message: /is in .*stores\/folder-.*store-elsewhere/ })
   fs.renameSync(unnamed.data, storeOf(unnamed))
-  await plenum(unnamed, ['init', '--trust'])
+  expect((await plenum(unnamed, ['init', '--trust'])).status).toBe(0)
   await expectValue(unnamed)
 })
 

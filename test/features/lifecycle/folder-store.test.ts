@@ -71,7 +71,8 @@ describe('the store of a hub without `store`', () => {
     const renamed = { ...place, hub: `${place.hub}-renamed` }
     fs.renameSync(place.hub, renamed.hub)
     await ok(renamed, 'apply --yes')
-    await expectHistory(renamed)
+    await expectVersions(renamed)
+    expect(await valueOf(renamed)).toBe('planted-south')
   })
 
   it('is not opened by another clone, even at the same path', async () => {
@@ -107,6 +108,7 @@ describe('the store of a hub without `store`', () => {
     expectRefusal(await run(elsewhere, 'apply --yes'), { message: /store-vanished/ })
     await ok(elsewhere, 'init --new-store')
     await ok(elsewhere, 'add variable zone --yes', 'planted-other')
+    expect((await run(elsewhere, 'show region --reveal')).stdout).toBe('')
   })
 })
 
@@ -197,6 +199,7 @@ describe('a store in .plenum', () => {
     edit(place, 'hub: demo\n', '$&store: mine\n')
     fs.mkdirSync(join(dirname(place.data), 'mine'))
     expectRefusal(await run(place, 'apply --yes'), { message: /store-unmoved/ })
+    expect(fs.readdirSync(join(dirname(place.data), 'mine'))).toEqual([])
     await expectVersions(place)
   })
 })

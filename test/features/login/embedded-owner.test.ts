@@ -32,7 +32,10 @@ it("uses the person's login for commands and the web UI, but not for jobs, until
   expect(refused.stderr).not.toContain('plenum up')
 
   const config = join(place.home, 'config')
-  const hub = openHub({ hub: place.hub, environment: 'dev', processEnv: { HOME: place.home, XDG_CONFIG_HOME: config } }, silent)
+  const hub = openHub(
+    { hub: place.hub, environment: 'dev', processEnv: { HOME: place.home, XDG_CONFIG_HOME: config } },
+    silent,
+  )
   const job = await withClient(connect(hub, { as: 'rotate', endpoint: await endpointOf(hub) }), lookupSelf)
   expect(job.policies).toContain('plenum-demo-operator')
 

@@ -64,7 +64,9 @@ export async function startEmbedded(
   checkEmbeddedStore(hub, observer)
   if (run.data === run.path)
     throw new CommandError('store-unmoved', `cannot move the stores out of ${shown(run.path)} while one is in use`, {
-      hint: `stop the commands that use this hub, run ${embeddedOf(hub.hub).map((name) => plenum('down', name)).join(' and ')}, and try again`,
+      hint: `stop the commands that use this hub, run ${embeddedOf(hub.hub)
+        .map((name) => plenum('down', name))
+        .join(' and ')}, and try again`,
     })
   prepareHome(hub)
   ensureStoresFile(run.data, hub.stores)
