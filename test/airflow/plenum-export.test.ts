@@ -75,7 +75,7 @@ function hubFor(name: string, line: AirflowLine, mount = 'secret') {
   mkdirSync(folder)
   const hub = {
     version: 1,
-    hub: 'demo',
+    hub: mount === 'secret' ? 'demo' : mount,
     airflow: { version: line, provider: line === '3.4' ? '4.8' : '4.7.1' },
     vault: { mount },
     projects: { all: {} },

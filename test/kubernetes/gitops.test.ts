@@ -7,10 +7,11 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createServer } from 'node:tls'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { certify } from '../support/certificate.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
+import { removeHubs } from './repository.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-gitops-'))
 const { PLENUM_TEST_VAULT_ADDR: plain = '', PLENUM_TEST_VAULT_TOKEN: token = '' } = process.env
@@ -38,6 +39,7 @@ beforeAll(async () => {
   // No test logs in with this auth method, so nothing connects to `kubernetes_host`.
   await api('auth/kubernetes/config', { kubernetes_host: address, kubernetes_ca_cert: CA, disable_local_ca_jwt: true })
 })
+afterEach(() => removeHubs(plain, token))
 afterAll(() => {
   front.close()
   rmSync(work, { recursive: true })
@@ -170,7 +172,7 @@ spec:
 
 it('imports and wires the values in an Application, and notices when its names change', async () => {
   const { read, write, plenum } = repository('inline', { 'app.yaml': APPLICATION, 'values.yaml': VALUES })
-  await plenum([...first, '--dry-run'], WITH_CA, 3)
+  await plenum([...first, '--dry-run', '--trust'], WITH_CA, 3)
   expect(await plenum(first, WITH_CA)).toMatch(/git add .*app\.yaml.* git push/)
   expect((await api('secret/data/airflow/connections/inline_db')).data.password).toBe('made-up-7Hq2xP')
   expect(await api('auth/kubernetes/role/plenum-inline-airflow')).toMatchObject({

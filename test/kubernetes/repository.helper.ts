@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterAll, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { certify } from '../support/certificate.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 
@@ -14,6 +14,16 @@ export const dag = (id: string): string =>
   `from airflow.sdk import Variable, dag, task\n@dag\ndef d():\n  @task\n  def t():\n    Variable.get("${id}")\n  t()\nd()\n`
 export const hubOf = (name: string, more: string, projects: string): string =>
   `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\n${more}\nprojects: ${projects}\n`
+
+/** Every new hub has the default folders, which only one hub in a Vault may use. */
+export async function removeHubs(address: string, token: string): Promise<void> {
+  const send = (method: string, path: string) =>
+    fetch(`${address}/v1/${path}`, { method, headers: { 'x-vault-token': token } })
+  const { data } = await (await send('GET', 'sys/policies/acl?list=true')).json()
+  for (const name of data.keys.filter((one) => one.startsWith('plenum-')))
+    await send('DELETE', `sys/policies/acl/${name}`)
+  await send('DELETE', 'sys/mounts/secret')
+}
 
 /** Call it in each test file, because files share this module but not their Vault. */
 export function useRepositories() {
@@ -36,6 +46,7 @@ export function useRepositories() {
       disable_local_ca_jwt: true,
     })
   })
+  afterEach(() => removeHubs(address, token))
   afterAll(() => rmSync(work, { recursive: true }))
 
   function repository(name: string, files: Record<string, string>) {

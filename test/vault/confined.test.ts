@@ -107,6 +107,19 @@ describe('the first setup', () => {
     })
   })
 
+  it("stops at an empty folder inside another hub's", async () => {
+    const first = new ConfinedHub(vault, 'outer').declare({ tide: RISK })
+    first.execute(await first.ok('admin --offline'))
+    const second = new ConfinedHub(vault, 'inner').declare({ tide: RISK })
+    const file = join(second.place.hub, 'plenum.yaml')
+    writeFileSync(file, readFileSync(file, 'utf8').replace('inner/v', 'outer/v/inner'))
+    expect(second.administer('sh', [], await second.ok('admin --offline'))).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('plenum-outer-operator'),
+    })
+    expect(await policiesOf('-inner-')).toEqual([])
+  })
+
   it('is not needed for an unconfined hub, whose plan shows what the operator can do', async () => {
     const open = new ConfinedHub(vault, 'open').declare({ risk: RISK }, { more: { confined: false } })
     open.token = vault.token

@@ -8,6 +8,10 @@ export const ENVIRONMENTS = {
     happened: 'the environment is known to be in another Vault, or at other paths, so nothing was changed',
     fix: 'unset `VAULT_ADDR`, or correct plenum.yaml. To set the environment up in the new place, run `plenum apply --claim`, which copies no values',
   },
+  'folders-taken': {
+    happened: "the hub's folders overlap with those of another hub in the same Vault, so no entry was read or changed",
+    fix: 'set `vault.connections`, `vault.variables` and `vault.projects` in plenum.yaml to [folders of its own](../operate/existing-vault.md#share-vault-between-hubs). After renaming a hub, run `plenum apply --renamed-from OLD --overwrite`',
+  },
   'environment-not-applied': {
     happened: 'the hub was never applied to this Vault, so its entries may belong to another Airflow',
     fix: 'check the address, and run `plenum apply` if it is right',

@@ -1,12 +1,13 @@
 /**
- * Checks, when a session opens, that the data in a Vault belongs to the selected environment.
+ * Checks, when a session opens, that the data in a Vault belongs to the selected hub and environment.
  *
  * The record in Vault decides. Without a readable record, addresses and cluster IDs do (`whereabouts.ts`). An embedded
  * store that is opened through its folder needs no check, because each environment has its own.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { declaredName, locationUnder, OWN_ROOT } from '../../hub/index.ts'
+import { declaredName, isConfined, locationUnder, OWN_ROOT } from '../../hub/index.ts'
+import { mountedFolders } from '../../hub/access/access-policies.ts'
 import { environmentPath } from '../../hub/access/record-rules.ts'
 import { listSecrets, lookupSelf, type VaultClient, VaultError } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/unreadable.ts'
@@ -17,6 +18,7 @@ import {
   type RecordTarget,
   type VaultRecord,
 } from '../records/vault-record.ts'
+import { checkFolders } from './check-folders.ts'
 import type { Endpoint } from './endpoint.ts'
 import { locationOf, rememberLocation } from './last-location.ts'
 import { type Observer, warn } from './observer.ts'
@@ -42,14 +44,23 @@ interface Owner {
   readonly environment?: string
   /** Set if the environment gets Plenum's backend although plenum.yaml names none: see backend-choice.ts. */
   readonly backend?: 'plenum'
+  /** The folders that were found to be no other hub's, separated by spaces. */
+  readonly folders?: string | undefined
 }
 
 const ENVIRONMENT_RECORD: VaultRecord<Owner> = {
   pathOf: environmentPath,
   schema: {
-    safeParse: ({ hub, environment, backend }) =>
+    safeParse: ({ hub, environment, backend, folders }) =>
       typeof hub === 'string' && typeof environment === 'string'
-        ? { data: { hub, environment, ...(backend === 'plenum' && { backend }) } }
+        ? {
+            data: {
+              hub,
+              environment,
+              ...(backend === 'plenum' && { backend }),
+              ...(typeof folders === 'string' && { folders }),
+            },
+          }
         : {},
   },
   empty: {},
@@ -60,6 +71,8 @@ const REPLACEABLE = { ...ENVIRONMENT_RECORD, ifDamaged: (): Owner => ({}) }
 
 /** What the check found, for each client that may write. */
 const found = new WeakMap<VaultClient, 'recorded' | 'hidden' | 'set-up' | 'empty'>()
+/** The folders that each client has checked, and that are not recorded yet. */
+const checkedFolders = new WeakMap<VaultClient, string>()
 
 /** @throws {CommandError | VaultError} */
 export async function checkEnvironment(session: Connected, intent: Intent): Promise<void> {
@@ -75,10 +88,12 @@ export async function checkEnvironment(session: Connected, intent: Intent): Prom
       (one) => namesAddress(one, endpoint) && (one.environment === recorded || !namesAddress(session, endpoint)),
     )
     if (user !== undefined) throw mismatch(session, user.environment)
+    await requireOwnFolders(session, owner, intent)
     return
   }
   const belongsTo = recorded ?? (await strayedInto(session, endpoint)) ?? environment
   if (belongsTo !== environment) throw mismatch(session, belongsTo)
+  await requireOwnFolders(session, owner, intent)
   if (intent === 'read') return
 
   const hasHub = recorded !== undefined || (await isSetUp(hub, client))
@@ -94,6 +109,18 @@ export async function checkEnvironment(session: Connected, intent: Intent): Prom
   }
   const unrecorded = hasHub === false ? 'empty' : 'set-up'
   found.set(client, owner === 'hidden' ? 'hidden' : recorded === undefined ? unrecorded : 'recorded')
+}
+
+/** Sends no request once the record has the declared folders. */
+async function requireOwnFolders(session: Connected, owner: Owner | 'hidden', intent: Intent): Promise<void> {
+  const folders = mountedFolders(session.hub).join(' ')
+  if (owner !== 'hidden' && owner.folders === folders) return
+  const isNew = owner !== 'hidden' && (owner.environment === undefined || owner.folders !== undefined)
+  const { isComplete, former } = await checkFolders(session, isNew)
+  if (former !== undefined && intent === 'write') throw otherFolders(session, former)
+  // Otherwise the check is left to a token that can read every hub's policy, which a confined hub never has.
+  if (isComplete || isNew || isConfined(session.target) || session.renamedFrom !== undefined)
+    checkedFolders.set(session.client, folders)
 }
 
 /** @throws {CommandError} if the check found no trace of the hub */
@@ -114,17 +141,29 @@ export async function recordEnvironment(session: Connected, intent: Intent = 'wr
   const { hub, environment, endpoint, client, observer } = session
   // A restored or copied embedded store still names the environment that it came from.
   const replaces = intent === 'claim' || endpoint.kind !== 'remote'
+  const folders = checkedFolders.get(client)
+  checkedFolders.delete(client)
   const write = async (): Promise<void> => {
     const isImplied = session.lacksBackendKey === true && hub.airflow.backend === 'plenum'
     const isNew = isImplied && (await wasApplied(hub, client)) === false
     await changeRecord(replaces ? REPLACEABLE : ENVIRONMENT_RECORD, session, (owner): Owner | undefined => {
-      if (owner.environment === environment) return undefined
+      if (owner.environment === environment)
+        return folders === undefined || folders === owner.folders ? undefined : { ...owner, folders }
       if (owner.environment !== undefined && !replaces) throw mismatch(session, owner.environment)
-      return { ...owner, hub: declaredName(hub), environment, ...(isNew && { backend: 'plenum' }) }
+      return {
+        ...owner,
+        hub: declaredName(hub),
+        environment,
+        folders: folders ?? owner.folders,
+        ...(isNew && { backend: 'plenum' }),
+      }
     })
   }
   if (intent === 'claim') await write()
-  else if (!['recorded', 'hidden'].includes(found.get(client) ?? '') && (await unlessDenied(write)) === 'hidden')
+  else if (found.get(client) === 'recorded') {
+    // A pipeline may not update the record, and then checks the folders on every run.
+    if (folders !== undefined) await unlessDenied(write)
+  } else if (found.get(client) !== 'hidden' && (await unlessDenied(write)) === 'hidden')
     warn(observer, 'this token is not allowed to record the environment', askOperator(), 'apply-left-to-operator')
   found.set(client, 'recorded')
   if (endpoint.kind === 'remote') rememberLocation(session, locationOf(session, endpoint), observer)
@@ -261,6 +300,16 @@ function samePaths(session: Connected, other: string): CommandError {
     `environments ${environment} and ${other} use the same paths in ${describeVault(session)}`,
     {
       hint: `if the data is ${other}'s, ${prefixLine(environment)}\nif it is ${environment}'s, run ${claimCommand(session)}`,
+    },
+  )
+}
+
+function otherFolders(session: Connected, former: readonly string[]): CommandError {
+  return new CommandError(
+    'environment-moved',
+    `a hub named ${session.hub.name} has other folders in ${describeVault(session)}: ${visible(former.join(', '))}`,
+    {
+      hint: `if that is another hub, change \`hub\` in plenum.yaml, because both would get the same roles\nif you changed the folders, run ${claimCommand(session)}, which copies no values`,
     },
   )
 }

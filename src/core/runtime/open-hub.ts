@@ -85,6 +85,8 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'>
    * temporary server is not recorded in `server.json`. See borrowed-store.ts.
    */
   readonly borrowed?: { readonly address: string; readonly storeId: string } | undefined
+  /** The name that the user says this hub had in Vault, with the environment's prefix. Its folders are this hub's. */
+  readonly renamedFrom?: string | undefined
 }
 
 /** File access for `hub/`. Reading a missing or unreadable file returns `undefined`. */

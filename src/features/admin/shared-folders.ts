@@ -1,6 +1,6 @@
 /** Prevents the initial setup from granting the hub access to folders that another team uses. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
-import { foldersOf } from '../../hub/access/access-policies.ts'
+import { foldersOf, mountedFolders } from '../../hub/access/access-policies.ts'
 import { type Hub, ownFolder } from '../../hub/index.ts'
 import { VAULT_DEFAULTS } from '../../hub/schema/schema.ts'
 
@@ -14,13 +14,13 @@ export function hasDefaultFolder({ vault }: Hub): boolean {
 }
 
 export function folderGrant(hub: Hub): string {
-  const folders = foldersOf(hub).map((folder) => `${hub.vault.mount}/${folder}/`)
+  const folders = mountedFolders(hub).map((folder) => `${folder}/`)
   return `the hub can read, overwrite and destroy everything under ${folders.join(', ')}`
 }
 
 /**
- * Returns shell code that stops the script if the hub's folders already contain entries. The check is skipped if Plenum
- * has already stored its own data for this hub in the mount.
+ * Returns shell code that stops the script if the hub's folders already contain entries, or overlap with another hub's.
+ * The check is skipped if Plenum has already stored its own data for this hub in the mount.
  */
 export function requireUnusedFolders(hub: Hub): string {
   const { mount } = hub.vault
@@ -40,6 +40,16 @@ export function requireUnusedFolders(hub: Hub): string {
       const text = `Nothing was changed: ${mount}/${folder}/ already contains entries, and this setup would let the hub read, overwrite and destroy them. If they belong to another team, ${OWN_FOLDERS}. ${overrideHint}`
       return `  ! has_entries ${listed(folder)} ||\n    stop ${shellQuote(text)}`
     }),
+    "  for policy in $(vault policy list | grep '^plenum-.*-operator$'); do",
+    `    for used in $(vault policy read "$policy" | sed -n 's|^path "\\(.*\\)/destroy/\\(.*/\\)\\*" {$|\\1/\\2|p'); do`,
+    `      for own in ${mountedFolders(hub)
+      .map((folder) => shellQuote(`${folder}/`))
+      .join(' ')}; do`,
+    '        case $own in "$used"*) ;; *) case $used in "$own"*) ;; *) continue ;; esac ;; esac',
+    `        stop "Nothing was changed: $own overlaps with the folders of $policy. "${shellQuote(`If that is another hub's, ${OWN_FOLDERS}. ${overrideHint}`)}`,
+    '      done',
+    '    done',
+    '  done',
     'fi',
   ].join('\n')
 }

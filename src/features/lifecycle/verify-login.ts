@@ -29,7 +29,8 @@ export async function withUserLogin<T>(anonymous: Session, work: (user: UserLogi
       return { user: client, seesRevocations: (await checkEnforcement({ ...anonymous, client })).isChecked }
     } catch (error) {
       const isUnusable =
-        error instanceof VaultError || (error instanceof CommandError && error.code !== 'environment-mismatch')
+        error instanceof VaultError ||
+        (error instanceof CommandError && !['environment-mismatch', 'folders-taken'].includes(error.code))
       if (!isUnusable) throw error
       return { user: error, seesRevocations: false }
     }

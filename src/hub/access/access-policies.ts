@@ -13,7 +13,7 @@
 import { outsideRefusal } from '../allow-list.ts'
 import { entriesOfProject } from '../entry-groups.ts'
 import { envVarsOf } from '../env-vars.ts'
-import { OBJECT_KINDS, objectFolder, optionKey, ownFolder, projectFolder } from '../layout.ts'
+import { OBJECT_KINDS, objectFolder, optionKey, OWN_ROOT, ownFolder, projectFolder } from '../layout.ts'
 import type { Hub } from '../hub.ts'
 import type { PolicyRule } from './policy-text.ts'
 import type { RolePurpose } from './role.ts'
@@ -325,4 +325,16 @@ export function entryRules(mount: string, folders: readonly string[], permission
 
 export function foldersOf({ vault }: Hub): string[] {
   return [vault.connections, vault.variables, vault.projects]
+}
+
+/** Returns the folders of the hub's entries, each with its mount. */
+export function mountedFolders(hub: Hub): string[] {
+  return foldersOf(hub).map((folder) => `${hub.vault.mount}/${folder}`)
+}
+
+/** Returns the `mountedFolders` of the hub whose `operator` policy this is. Only they have a rule for `destroy`. */
+export function operatorFolders(policy: string): string[] {
+  return [...policy.matchAll(/^path "(.+?)\/destroy\/(.+)\/\*" \{\n {2}capabilities = \["create"/gm)]
+    .filter(([, , folder = '']) => !folder.startsWith(`${OWN_ROOT}/`))
+    .map(([, mount, folder]) => `${mount}/${folder}`)
 }

@@ -54,7 +54,7 @@ async function applyHub(name: string): Promise<{ readonly status: number | null;
   mkdirSync(hub)
   writeFileSync(
     join(hub, 'plenum.yaml'),
-    `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${mount} }\nenvironments:\n  dev: { vault: { address: "${between.address}" } }\nprojects:\n  ${name}: { variables: { ${name}_limit: "3" } }\n`,
+    `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${mount}, connections: ${name}/c, variables: ${name}/v, projects: ${name}/p }\nenvironments:\n  dev: { vault: { address: "${between.address}" } }\nprojects:\n  ${name}: { variables: { ${name}_limit: "3" } }\n`,
   )
   const { status, stdout, stderr } = await runPlenum(['apply', '--yes', '--hub', hub], {
     env: { HOME: work, XDG_CONFIG_HOME: join(work, `${name}-config`), VAULT_TOKEN: target.token },
@@ -73,7 +73,7 @@ it('both hubs are applied completely', async ({ skip }) => {
   expect((await readMounts(target.client)).get(`${mount}/`)).toMatchObject({ type: 'kv', version: '2' })
   expect((await readAuthMounts(target.client)).get(`${auth}/`)).toMatchObject({ type: 'approle' })
   for (const name of ['trading', 'research']) {
-    const { json } = await target.request('GET', `${mount}/data/airflow/variables/${name}_limit`)
+    const { json } = await target.request('GET', `${mount}/data/${name}/v/${name}_limit`)
     expect(json['data']).toMatchObject({ data: { value: '3' } })
   }
 })

@@ -11,7 +11,7 @@ import { confirmOrFail } from '../../../terminal/confirm.ts'
 
 export async function apply(options: ApplyFlags, screen: Screen): Promise<number> {
   const { all = false, overwrite, atOnce, handOver, project } = options
-  const hub = openHub(options, screen, referencesOf(project))
+  const hub = { ...openHub(options, screen, referencesOf(project)), renamedFrom: options.renamedFrom }
   const confirmClaim = (from: string | undefined): Promise<boolean> => {
     if (from !== undefined) screen.warn(`environment ${visible(from)} will no longer be able to use this Vault`)
     return confirmOrFail(`claim this Vault for environment ${hub.environment}`, options, screen)

@@ -72,6 +72,7 @@ export const APPLY_OPTIONS = {
   ...YES,
   '--dry-run': 'only show the plan, as `plenum plan` does',
   '--claim': "make this Vault the environment's, after a rename, a move or a restore from another environment",
+  '--renamed-from <hub>': "take over the folders in Vault that belong to this hub's former name",
   ...OVERWRITE,
   '--all': 'do not shorten long lists',
   ...PROJECT,

@@ -11,10 +11,13 @@ import type { ApplyFlags, PlanFlags } from './options.ts'
 
 const STATUS_CHANGES = 3
 
-export async function plan(options: PlanFlags & Pick<ApplyFlags, 'claim'>, screen: Screen): Promise<number> {
+export async function plan(
+  options: PlanFlags & Pick<ApplyFlags, 'claim' | 'renamedFrom'>,
+  screen: Screen,
+): Promise<number> {
   const { all = false, overwrite, atOnce, handOver, project, exitCode = false, sarif } = options
   return reportingToCi(sarif, screen, async (observer) => {
-    const hub = openHub(options, observer, referencesOf(project))
+    const hub = { ...openHub(options, observer, referencesOf(project)), renamedFrom: options.renamedFrom }
     const made = await interruptible((signal) =>
       planHub(hub, { overwrite, atOnce, handOver, project, observer, signal, claims: options.claim }),
     )
