@@ -104,7 +104,18 @@ describe('an external entry that is missing from Vault', () => {
       writeFileSync(join(place.hub, 'token'), 'root', { mode: 0o600 })
       writeFileSync(join(place.hub, 'team.env'), 'AIRFLOW_VAR_TEAM_KEY=mine\n')
       await follow(place, [
-        ['import', 'vault', '--from-address', address, '--from-token-file', 'token', '--mount', theirs],
+        [
+          'import',
+          'vault',
+          '--from-address',
+          address,
+          '--from-token-file',
+          'token',
+          '--mount',
+          theirs,
+          '--prefix',
+          'airflow',
+        ],
       ])
       expect((await plenum(place, ['verify'])).status).toBe(0)
       await follow(place, [['import', 'env-file', 'team.env']])

@@ -147,7 +147,13 @@ const WAYS = [
     to: ID,
     resumes: true,
     async copy(hub, withVersions = true) {
-      const source = { fromAddress: other.address, fromTokenFile: tokenFile, mount: hub.name, withVersions }
+      const source = {
+        fromAddress: other.address,
+        fromTokenFile: tokenFile,
+        mount: hub.name,
+        prefix: 'airflow',
+        withVersions,
+      }
       const options = { hub: hub.folder, environment: 'main', variablesPath: 'airflow/variables', ...source }
       const { outcome } = await plenum.importSource({ source: 'vault', paths: [], options, ...hub.how })
       expect(plenum.isImported(outcome), 'not imported').toBe(true)

@@ -111,7 +111,7 @@ const OBJECTS: Readonly<Record<string, Record<string, unknown>>> = {
   'airflow/connections/vault_bad': { conn_type: 'http', port: plain('VaultPort'), other: plain('VaultOther') },
   'airflow/variables/vault_var': { value: hard('VaultVar') },
   'airflow/variables/vault_no': { valeu: plain('VaultNo') },
-  'projects/trading/vault_keys': { main: hard('VaultProject'), deep: { list: [plain('VaultDeep')] } },
+  'airflow/projects/trading/vault_keys': { main: hard('VaultProject'), deep: { list: [plain('VaultDeep')] } },
 }
 
 /** Writes two versions of each entry to the KV version 2 mount `old`. */

@@ -265,6 +265,11 @@ async function readOtherVault(
   signal: AbortSignal,
 ): Promise<VaultReading> {
   const { mount = 'secret', prefix = '', kvVersion, connectionsPath, variablesPath, projectsPath } = options
+  if (/^\/*$/.test(prefix))
+    throw usageError(
+      'missing --prefix <path>: the rest of the mount may belong to other teams',
+      `name the folder that has this hub's secrets; \`vault kv list ${mount}\` shows the folders`,
+    )
   const read = {
     mount,
     prefix,

@@ -73,6 +73,8 @@ const SOURCES: readonly Source[] = [
   { name: 'helm', args: ['values.yaml'], brings: 3 },
 ]
 
+const FOLDERS = ['--prefix', 'airflow', '--projects-path', 'airflow/projects']
+
 describe('every source, with every option', () => {
   it.for(SOURCES)('$name', async ({ name, args, brings, isEmbedded, isCleanedUp, isOwnProcess }) => {
     const env = { ...inEnvironment(ENVIRONMENT), ...(isEmbedded === true ? {} : inVault(await newVault())) }
@@ -84,14 +86,14 @@ describe('every source, with every option', () => {
 
   it('vault, KV version 2 with its versions', async () => {
     const from = ['--from-address', oldVault().address, '--from-token-file', TOKEN_FILE, '--mount', 'old']
-    const words = ['vault', ...from, '--with-versions']
+    const words = ['vault', ...from, ...FOLDERS, '--with-versions']
     const finished = await inEveryWay({ hub: place('vault'), env: {}, words, brings: 4 })
     expect(finished.errors).toContain('nothing was removed')
   })
 
   it('vault, KV version 1', async () => {
     const from = ['--from-address', await startVersionOne(), '--from-token-file', TOKEN_FILE]
-    const words = ['vault', ...from, '--mount', 'old', '--kv-version', '1']
+    const words = ['vault', ...from, ...FOLDERS, '--mount', 'old', '--kv-version', '1']
     const finished = await inEveryWay({ hub: place('vault-1'), env: inVault(await newVault()), words, brings: 4 })
     expect(finished.errors).toContain('nothing was removed')
   })
@@ -228,7 +230,7 @@ describe('bad input', () => {
       ['--from-token-file', refused, '--from-ca-cert', pem],
     ]) {
       const address = words.length > 2 ? oldVault().address.replace('http:', 'https:') : oldVault().address
-      expectDone(await tryOut(hub, {}, 'vault', '--mount', 'old', '--from-address', address, ...words), [1])
+      expectDone(await tryOut(hub, {}, 'vault', ...FOLDERS, '--mount', 'old', '--from-address', address, ...words), [1])
     }
     source(join(hub, 'plenum.yaml'), `version: 1\nhub: x\nprojects: { a: { variables: { token: ${plain('Hub')} } }\n`)
     expectDone(await tryOut(hub, {}, 'env-file', '.env'), [1])

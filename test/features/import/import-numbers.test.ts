@@ -40,7 +40,7 @@ describe.each([1, 2] as const)('from KV version %i', (version) => {
     const { status, text } = await target.request('POST', `${source}/${place}`, { body })
     expect(status, text).toBeLessThan(300)
     const hub = makeHub(mount)
-    const ran = await importVault(hub, ['--mount', source, '--kv-version', String(version)])
+    const ran = await importVault(hub, ['--mount', source, '--prefix', path, '--kv-version', String(version)])
     return { ran, before: await dataOf(`${source}/${place}`), after: await dataOf(`${mount}/data/${path}`) }
   }
 

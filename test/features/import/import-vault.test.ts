@@ -3,7 +3,7 @@
  * first, along with the entry's custom metadata. This must also hold when the command is killed after any of its writes
  * and run again.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -67,7 +67,7 @@ function countWrites({ method, url }: { readonly method: string; readonly url: s
 /** Creates a hub that stores its secrets in a dedicated mount, and returns its folder. */
 function hubFor(mount: string): string {
   const folder = join(work, mount)
-  mkdirSync(folder)
+  mkdirSync(folder, { recursive: true })
   writeFileSync(
     join(folder, 'plenum.yaml'),
     `version: 1\nhub: ${mount}\nairflow: { version: "3.3", provider: "4.8" }\nvault: { mount: ${mount} }\nenvironments:\n  dev: { vault: { address: "${between.address}" } }\nprojects:\n  trading: {}\n`,
@@ -83,7 +83,7 @@ interface Ran {
 /** Runs the import. If `killAt` is set, kills the process after that many writes to `rotated`. */
 async function importVersions(mount: string, killAt?: number): Promise<Ran> {
   const source = ['vault', '--from-address', old.address, '--from-token-file', tokenFile, '--with-versions']
-  const args = ['import', ...source, '--project', 'trading', '--yes', '--hub', join(work, mount)]
+  const args = ['import', ...source, '--prefix', 'airflow', '--project', 'trading', '--yes', '--hub', join(work, mount)]
   const env = { HOME: work, XDG_CONFIG_HOME: join(work, `${mount}-config`), VAULT_TOKEN: fresh.rootToken.reveal() }
   const doomed = killAt === undefined ? undefined : startPlenum(args, { env })
   watch.set(mount, (writes) => {
@@ -148,4 +148,14 @@ describe('plenum import vault --with-versions', () => {
       expect(await arrived(mount), `${killAt}`).toEqual(WHOLE(mount))
     }
   })
+})
+
+it.each([[[]], [['--prefix', '']], [['--prefix', '/']]])('imports nothing without a folder: %j', async (prefix) => {
+  const folder = hubFor('whole')
+  const before = readFileSync(join(folder, 'plenum.yaml'), 'utf8')
+  const source = ['--from-address', old.address, '--from-token-file', tokenFile, ...prefix]
+  const env = { HOME: work, XDG_CONFIG_HOME: join(work, 'whole-config'), VAULT_TOKEN: fresh.rootToken.reveal() }
+  const ran = await runPlenum(['import', 'vault', ...source, '--yes', '--hub', folder], { env })
+  expect(ran).toMatchObject({ status: 2, stderr: expect.stringContaining('--prefix') })
+  expect(readFileSync(join(folder, 'plenum.yaml'), 'utf8')).toBe(before)
 })

@@ -124,7 +124,7 @@ describe('a Vault in plenum.yaml', () => {
     'import env-file .env --finish',
     'import env-file .env --undo',
     'import folder .',
-    'import vault',
+    'import vault --prefix airflow',
     'promote --from dev --to prod',
     'remove shift',
     'rename shift turn',

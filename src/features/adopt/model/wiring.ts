@@ -92,8 +92,8 @@ function wireServices(draft: Draft, wiring: Wiring): void {
 }
 
 /**
- * Builds one import command for each folder that the old backend reads. Without `--prefix`, the import would take the
- * whole mount, which other teams may share. Folders that `kwargs` do not show are left for the user to fill in.
+ * Builds one import command for each folder that the old backend reads. Folders that `kwargs` do not show are left for
+ * the user to fill in.
  */
 export function importVaultCommands(kwargs: Kwargs | undefined): string[] {
   const known = backendFolders(kwargs ?? { mount_point: null }).filter(({ mount, path }) => mount !== '' && path !== '')

@@ -155,7 +155,7 @@ export const VAULT_SOURCE = {
   '--from-token-file <file>': { help: 'file containing a token for the source Vault', env: 'PLENUM_IMPORT_TOKEN_FILE' },
   '--mount <path>': { help: 'mount to read', default: 'secret' },
   '--kv-version <n>': { help: 'KV version of the source mount', choices: ['1', '2'], default: '2' },
-  '--prefix <path>': { help: 'folder to read; omit to read the whole mount', default: '' },
+  '--prefix <path>': 'folder or secret to read (required)',
   ...withAll(
     { group: 'Source options' },
     {

@@ -97,12 +97,12 @@ export const SOURCES: readonly SourceSpec[] = [
   {
     name: 'vault',
     what: 'another Vault, mount or path',
-    usage: '--mount kv',
+    usage: '--prefix airflow',
     description:
-      'Reads a KV version 1 or 2 engine in this Vault or another one. With --with-versions, also imports every older version that still exists, oldest first.',
+      'Reads a folder of a KV version 1 or 2 engine in this Vault or another one. With --with-versions, also imports every older version that still exists, oldest first.',
     options: VAULT_SOURCE,
     examples: [
-      'plenum import vault --mount kv --kv-version 1',
+      'plenum import vault --mount kv --kv-version 1 --prefix airflow',
       'plenum import vault --from-address https://old:8200 --prefix airflow',
     ],
   },
