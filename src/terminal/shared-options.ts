@@ -47,7 +47,7 @@ export const PROJECT_RULES = {
   },
   '--project-map <file>': 'YAML, JSON or CSV file that maps ids or patterns to projects',
   '--dags <dir>': "DAG folder; if only one subfolder uses an entry, the entry goes to that subfolder's project",
-  '--holding <project>': { help: 'project for entries that are not otherwise assigned', default: 'unassigned' },
+  '--holding <project>': 'project for all other entries (default: the only project, or one without a team)',
 } as const
 
 export const RELEASE = {

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import type { Inventory } from '../vault/inventory.ts'
 import { defaultEnvironment } from '../vault/session.ts'
 import { Select } from './controls.tsx'
+import { defaultProject } from '../../src/hub/default-project.ts'
 
 /** The catalogs of each environment in which the user can write. */
 export type WritableEnvironments = ReadonlyMap<string, Pick<Inventory, 'catalogs' | 'writable'>>
@@ -14,7 +15,8 @@ export function useDestination(places: WritableEnvironments) {
   const place = [...known].find(([name]) => name === wanted) ?? [...known][0]
   if (place === undefined) throw new RangeError('no environment has responded')
   const [env, { catalogs, writable }] = place
-  const catalog = writable.find((one) => one.project === project) ?? writable[0] ?? catalogs[0]
+  const chosen = project || defaultProject(catalogs.map((one) => one.project))
+  const catalog = writable.find((one) => one.project === chosen) ?? writable[0] ?? catalogs[0]
   const controls = (
     <div class="pair">
       <Select

@@ -10,6 +10,8 @@ import type { ClientFile } from './client-file.ts'
 import { entryPointFiles } from './package-files.ts'
 import { commandLine } from '../../base/findings/command-line.ts'
 import { withSelection } from '../../base/system/selection.ts'
+import { defaultProject } from '../../hub/default-project.ts'
+import { findProject } from '../../hub/layout.ts'
 
 /** Returns what `plenum_airflow.writer` needs to know about the hub, or undefined if Airflow does not write. */
 export function writerSettings({
@@ -22,7 +24,8 @@ export function writerSettings({
     prefix,
     marks: marksOf({ hub: hub.name, project, owner, source: 'sync' }),
   })
-  const [first, second] = hub.projects
+  const name = defaultProject(hub.projects.map((one) => one.name))
+  const fallback = rule('', findProject(hub.projects, name) ?? { name })
   const byPrefix = hub.projects.flatMap((one) => [newIdsOf(hub, one.name) ?? []].flat().map((it) => rule(it, one)))
   return {
     format: 1,
@@ -30,7 +33,7 @@ export function writerSettings({
     role: roleName(hub, { kind: 'writer' }),
     command: withSelection({ environment }, () => commandLine('{}')),
     // A new ID belongs to the first project whose prefix it has.
-    projects: first && !second ? [rule('', first)] : [...byPrefix, rule('', { name: 'unassigned' })],
+    projects: [...(hub.projects.length > 1 ? byPrefix : []), fallback],
     view: {
       editsVariables: target.airflowWritesVariables === true,
       changeLists: Object.fromEntries(hub.projects.map(({ name }) => [name, vaultNameOf(hub, name)])),

@@ -6,7 +6,6 @@
 import {
   assembleData,
   type DeclaredEntry,
-  declaredName,
   fieldsOf,
   flattenData,
   type Hub,
@@ -45,6 +44,7 @@ import { declarationIn } from '../../core/entries/sources.ts'
 import type { Shape } from '../../hub/hub.ts'
 import { served } from './serve-added.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
+import { defaultProject } from '../../hub/default-project.ts'
 
 export interface NewEntry {
   readonly kind: Kind
@@ -208,9 +208,8 @@ function connectionFields(id: string, text: Sensitive<string>): Values {
 
 export function projectFor(hub: Hub, id: string): string {
   const names = hub.projects.map(({ name }) => name)
-  if (names.length === 0) return declaredName(hub).replace(/[.-]+$/, '')
-  const [only, ...more] =
-    names.length === 1 ? names : names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
+  if (names.length <= 1) return defaultProject(names)
+  const [only, ...more] = names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
   if (only !== undefined && more.length === 0) return only
   throw usageError(`no project specified for ${id}`, `pass --project with one of: ${names.join(', ')}`)
 }

@@ -24,6 +24,7 @@ import { readSummaryRecord } from '../../hub/connection-summary.ts'
 import type { DeclaredEntry, Shape } from '../../hub/hub.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { defaultProject } from '../../hub/default-project.ts'
 
 export interface DeclarationReview {
   readonly entries: readonly { readonly kind: Kind; readonly id: string; readonly project: string }[]
@@ -173,7 +174,7 @@ async function storedShape(session: Session, entry: Entry, declared: DeclaredEnt
 
 function withProject({ hub }: Session, entry: Entry): Entry & { readonly project: string } {
   const names = hub.projects.map(({ name }) => name)
-  const project = entry.project ?? (names.length === 1 ? names[0] : undefined)
+  const project = entry.project ?? (names.length <= 1 ? defaultProject(names) : undefined)
   if (project === undefined)
     throw usageError(`no project specified for ${titleOf(entry)}`, `pass --project with one of: ${names.join(', ')}`)
   return { ...entry, project }

@@ -22,6 +22,7 @@ import {
 import type { SourceOptions } from './options.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { defaultProject } from '../../hub/default-project.ts'
 
 export interface ImportHub {
   readonly found: FoundHub
@@ -95,7 +96,10 @@ export function openImportHub(
         for (const one of additions) requireNotExcluded(current, one, ', or skip it with --except ID')
       const entries = additions.filter(({ kind, id }) => !overridden.has(`${kind}:${id}`))
       // A new hub needs at least one project, even if there are no entries.
-      const wanted = text === undefined && entries.length + projects.length === 0 ? [options.holding ?? name] : projects
+      const wanted =
+        text === undefined && entries.length + projects.length === 0
+          ? [options.holding ?? defaultProject([])]
+          : projects
       const base = wanted
         .filter((project) => !entries.some((one) => one.project === project))
         .filter((project) => current?.hub.projects.some((one) => one.name === project) !== true)

@@ -58,5 +58,5 @@ export async function cleanUpSource({ options, ...asked }: CleanUpCall): Promise
 }
 
 function withDefaults(options: ImportCall['options']): ImportOptions {
-  return { holding: 'unassigned', names: 'secrets', spelling: 'lower', decrypt: true, ...options }
+  return { names: 'secrets', spelling: 'lower', decrypt: true, ...options }
 }

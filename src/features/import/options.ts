@@ -14,7 +14,8 @@ export interface ImportOptions extends HubOptions {
   readonly project?: readonly string[]
   readonly projectMap?: string
   readonly dags?: string
-  readonly holding: string
+  /** The project for entries that no rule assigns. Default: the hub's default project. */
+  readonly holding?: string | undefined
   readonly withDefaults?: boolean
   readonly openTeams?: boolean
   readonly names: 'secrets' | 'env' | 'variables' | 'none'
@@ -109,4 +110,4 @@ export interface ImportOptions extends HubOptions {
 }
 
 /** The options that locate the hub and the source. An undo needs only these, because it selects no entries. */
-export type SourceOptions = Omit<ImportOptions, 'holding' | 'names' | 'spelling'> & { readonly holding?: string }
+export type SourceOptions = Omit<ImportOptions, 'names' | 'spelling'>

@@ -40,8 +40,8 @@ import type { ImportOptions, ImportSource } from './options.ts'
 import { readLocalSources, type ReadSources } from './sources.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenedImport } from './opened-import.ts'
-import { declaredName } from '../../hub/index.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { defaultProject } from '../../hub/default-project.ts'
 
 export async function openImport(
   source: ImportSource,
@@ -125,7 +125,7 @@ function selectFrom(
     caseless.map(({ id }) => id),
   )
   const rules = projectRules(
-    { ...options, holding: holdingOf(hub, options) },
+    { ...options, holding: options.holding ?? importedInto(hub, options) },
     hub.current?.hub.projects.map(({ name }) => name) ?? [],
     [...found.map(({ id }) => id), ...[...asked.values()].flatMap((spellings) => [...spellings.keys()])],
     options.dags === undefined ? [] : dags(),
@@ -153,22 +153,13 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 }
 
 /**
- * Returns the project for entries that belong to no team. `plenum adopt` stores such entries in the project `shared`,
- * or in a project named after the hub. Plenum recognizes the right project by its `ENV_SECRET` service secret.
- *
- * If neither project has that secret but exactly one other project does, `import check` and `import finish` pick that
- * project. A wrong guess is harmless, because values are compared before anything is removed.
+ * `import check` and `import finish` look for the service secrets in the project that has them, because the hub may have
+ * gained projects since the import. A wrong guess is harmless, because values are compared before anything is removed.
  */
-function holdingOf({ current }: ImportHub, options: ImportOptions): string {
-  const given = options.holding
-  if (current === undefined || given !== 'unassigned') return given
-  const { projects, entries } = current.hub
-  if (projects.some((project) => project.name === given)) return given
-  const [first, second] = projects
-  if (options.names === 'env' && first !== undefined && second === undefined) return first.name
-  const holders = entries.flatMap(({ id, project }) => (id === `${project}/${ENV_SECRET}` ? project : []))
-  const only = isAfterImport(options) && holders.length === 1 ? holders[0] : undefined
-  return ['shared', declaredName(current.hub)].find((project) => holders.includes(project)) ?? only ?? given
+function importedInto({ current }: ImportHub, options: ImportOptions): string | undefined {
+  if (current === undefined || !isAfterImport(options)) return undefined
+  const holders = current.hub.entries.flatMap(({ id, project }) => (id === `${project}/${ENV_SECRET}` ? project : []))
+  return holders.length === 1 ? holders[0] : undefined
 }
 
 /** Selects entries using id spellings and project rules that the caller has already determined. */
@@ -226,7 +217,7 @@ export function projectRules(
     map: rest.length === 0 ? map : [],
     projects,
     mentions: dags === undefined ? new Map() : mentionsOf(files, ids, resolve(dags)),
-    holding,
+    holding: holding ?? defaultProject(projects),
   }
 }
 

@@ -16,11 +16,13 @@ import { type Facts, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { hubNameOf } from '../import/index.ts'
 import { type NewHub, newHubText } from './template.ts'
 import { requireWritable } from '../../base/system/atomic-write.ts'
+import { defaultProject } from '../../hub/default-project.ts'
 
 export interface InitOptions extends ProcessEnvOptions {
   /** The hub's name. By default it is derived from the folder name. */
   readonly name?: string | undefined
-  readonly project: string
+  /** The name of the first project. Default: `main`. */
+  readonly project?: string | undefined
   /** If true, nothing is written, and the result lists the files that would be written. Default: false. */
   readonly dryRun?: boolean | undefined
   readonly signal?: AbortSignal | undefined
@@ -39,7 +41,7 @@ export interface HubDraft extends NewHub, FoundHub {
 /** Inspects the folder and returns the settings for the new hub, without writing anything. @throws {CommandError} */
 export async function draftHub(found: FoundHub, options: InitOptions): Promise<HubDraft> {
   const { folder } = found
-  const { name = hubNameOf(basename(folder)), project } = options
+  const { name = hubNameOf(basename(folder)), project = defaultProject([]) } = options
   requireName('--name', name)
   requireName('--project', project)
   if (/-project(?:-|$)/.test(name))

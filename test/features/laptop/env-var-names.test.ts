@@ -120,6 +120,14 @@ it('gives Airflow a new name from a file only with --names env', async () => {
   expect(yaml()).not.toMatch(/PYTHONPATH|EMPTY|unassigned/)
 })
 
+it("imports into the hub's only project", async () => {
+  const { run, dotenv, yaml } = hubWith('\n  shop: { connections: {} }')
+  dotenv('AIRFLOW_VAR_ZONE=north\nTILL_TOKEN=till-4711\n')
+  await run('import env-file .env --yes --port 0')
+  expect(yaml().split('projects:')[1]?.match(/^ {2}\w+/gm)).toEqual(['  shop'])
+  await run('import check env-file .env --port 0')
+})
+
 it('knows a connection that Airflow gets as a variable', async () => {
   const { run, dag, dotenv } = hubWith(`
   shop:

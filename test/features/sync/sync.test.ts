@@ -58,11 +58,11 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
     await sync.until(({ event }) => event === 'pass')
     expect(await hub.value('variable:before')).toEqual({ value: 'planted-before' })
     await airflow.setVariable('x', 'planted-1', { description: 'the first' })
-    await sync.until(isAbout(X, 'created', { version: 1, project: 'unassigned' }))
+    await sync.until(isAbout(X, 'created', { version: 1, project: 'trading' }))
     expect(await hub.metadata(X)).toMatchObject({
       'managed-by': 'plenum',
       hub: hub.name,
-      project: 'unassigned',
+      project: 'trading',
       source: 'sync',
       description: 'the first',
     })
@@ -149,7 +149,7 @@ describe.each(isEmbeddedRun() ? ['sqlite', 'postgres'] : ['sqlite'])('on %s', (e
     const plain = await fresh.plenum(['sync', ...airflow.options, '--dry-run', '--trust'], {
       VAULT_TOKEN: target.token,
     })
-    expect(plain.out).toContain('  + variable    x  created, version 1, project unassigned\n')
+    expect(plain.out).toContain('  + variable    x  created, version 1, project trading\n')
   })
 })
 

@@ -40,7 +40,6 @@ export async function fromFiles(hub: OpenHub, project: Project, search: Search):
     composeFiles,
     mayBeEmpty: true,
     withoutDatabase: true,
-    holding: 'shared',
     names: 'secrets',
     spelling: 'lower',
   } as const

@@ -5,6 +5,7 @@
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import { isProjectName } from '../../../hub/index.ts'
 import { mentionsOf, type ProjectRules } from '../../../sources/read/index.ts'
+import { defaultProject } from '../../../hub/default-project.ts'
 
 export interface Teams {
   readonly rules: ProjectRules
@@ -52,7 +53,8 @@ export function teamsOf({ hub, isApart = false, addsTeams = false, declared, cod
   const added = addsTeams ? found.filter((name) => declared?.some((one) => normalised(one) === name) === false) : []
   const projects =
     declared === undefined ? (found.length > 1 || named.length > 0 ? found : []) : [...declared, ...added]
-  const holding = declared === undefined ? (projects.length > 1 ? SHARED : (projects[0] ?? hub)) : holdingOf(declared)
+  const planned = projects.length > 1 ? [...projects, SHARED] : [projects[0] ?? hub]
+  const holding = defaultProject(declared ?? planned)
   const teamOf = (folder: string): string | undefined =>
     projects.find((name) => [folder, folder.replace(PREFIX, '')].includes(normalised(name)))
   const byTeam = folders.map(({ folder, text }) => ({ path: `/teams/${teamOf(folder) ?? '.'}/file.py`, text }))
@@ -66,12 +68,6 @@ export function teamsOf({ hub, isApart = false, addsTeams = false, declared, cod
       holding: isApart && holding === SHARED ? COMMON : holding,
     },
   }
-}
-
-/** Returns the project for entries without a team. Earlier Plenum releases called it `unassigned`. */
-function holdingOf(declared: readonly string[]): string {
-  const [only = SHARED, ...others] = declared
-  return [SHARED, 'unassigned'].find((name) => declared.includes(name)) ?? (others.length === 0 ? only : SHARED)
 }
 
 function teamNames(names: readonly string[]): string[] {

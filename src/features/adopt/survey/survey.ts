@@ -190,7 +190,6 @@ export async function surveyProject(path: string, deployment: Deployment, option
     composeFiles: first.composeFiles()?.map((file) => relative(first.at(deployment.home), file)),
     valuesLayers: first.valuesLayers(),
     withoutDatabase: true,
-    holding: options.teams === undefined ? 'shared' : 'common',
     names: 'secrets',
     spelling: 'lower',
   }

@@ -9,7 +9,7 @@ export const INIT_COMMAND = defineCommand({
     "Creates plenum.yaml with the detected Airflow and provider versions, and makes git and Docker ignore .plenum. Never overwrites a file. For a project that already has connections or variables, use `plenum adopt`. In a moved or re-cloned project, asks whether to use the embedded server's existing data.",
   options: {
     '--name <name>': 'name of the hub (default: based on the folder name)',
-    '--project <name>': { help: 'name of the first project', default: 'main' },
+    '--project <name>': 'name of the first project (default: main)',
     '--vault <kind>': {
       help: '`service` adds Vault to a compose or Astro project (default: ask in a terminal, otherwise `embedded`)',
       choices: ['service', 'embedded'],

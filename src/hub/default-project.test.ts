@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { defaultProject } from './default-project.ts'
+
+it.each([
+  [[], 'main'],
+  [['trading'], 'trading'],
+  [['trading', 'risk'], 'unassigned'],
+  [['trading', 'shared'], 'shared'],
+  [['common', 'trading'], 'common'],
+  [['shared', 'unassigned'], 'unassigned'],
+])('the default project of %j is %s', (projects, expected) => {
+  expect(defaultProject(projects)).toBe(expected)
+})
