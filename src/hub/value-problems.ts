@@ -10,10 +10,11 @@ import {
   valueProblems,
 } from '../airflow/index.ts'
 import { CONNECTION_TYPES, formOf, OTHER_CONNECTION_TYPES, withoutPrefix } from '../airflow/connection-types.ts'
+import { findPlaceholders } from '../airflow/detect/index.ts'
 import { type InstalledAirflow, usesSnowflakePassword } from '../airflow/snowflake.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
 import { assembleData } from './entry-data.ts'
-import { joinFieldPath } from './field-path.ts'
+import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
 import type { ResolvedEntry } from './resolve.ts'
 import { fieldsOf, textOf } from './stored-fields.ts'
@@ -73,6 +74,19 @@ export function problemsOfFields(
 function overlap(some: readonly string[], others: readonly string[]): boolean {
   const [first = [], second = []] = [some, others].map((names) => names.map((name) => `${withoutPrefix(name)}.`))
   return first.some((a) => second.some((b) => a.startsWith(b) || b.startsWith(a)))
+}
+
+/** Skips a stored password that may work, because `adopt` and `import` keep every value that a task gets. */
+export function placeholderProblems(entry: DeclaredEntry, data: Sensitive<JsonObject>): ValueProblem[] {
+  const { kind, id } = entry
+  return [...fieldsOf(entry, data)].flatMap(([field, value]): ValueProblem | [] => {
+    const name = kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
+    const isLiteral = entry.fields.get(field)?.kind === 'literal'
+    if (isLiteral || findPlaceholders(name, value.reveal()).every(({ mayWork }) => mayWork)) return []
+    const command = `set ${visible(id)}${kind === 'variable' ? '' : ` ${visible(field)}`}`
+    const hint = `set the real value with ${plenum(command)}`
+    return { field, severity: 'error', text: `${visible(field)} is a placeholder`, hint }
+  })
 }
 
 export function hasSnowflakePassword(entry: Subject, data: Sensitive<JsonObject>): boolean {

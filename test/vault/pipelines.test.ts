@@ -276,7 +276,7 @@ function write(hub: string, options: Partial<WritePipelineOptions>, environment 
 
 it('does not fall back to a .env file for a variable that is missing in CI', async () => {
   await repository('sample')
-  writeFileSync(join(work, 'sample/.env'), 'TRADING_KEY=change-me\nRISK_KEY=change-me\n')
+  writeFileSync(join(work, 'sample/.env'), 'TRADING_KEY=of-a-laptop\nRISK_KEY=of-a-laptop\n')
   const open = openHub({ hub: join(work, 'sample'), environment: 'prod' }, silent)
   await expect(applyMerged(open, { observer: silent, signal: new AbortController().signal })).rejects.toThrow(
     'no value for RISK_KEY, TRADING_KEY',

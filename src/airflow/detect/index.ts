@@ -9,6 +9,7 @@ export { type Classification, classifyName, findSecrets, type FoundSecret } from
 export { jsonOf } from './json.ts'
 export { isSecretName, nameMeaning } from './names.ts'
 export { argoPlaceholder, findStandIn, type StandIn, template, variableReference } from './secret-references.ts'
+export { findPlaceholders, isPlaceholder } from './placeholders.ts'
 export { hasUuidInUrl, isSecretHost } from './hosts.ts'
 export { isPlainValue } from './plain.ts'
 export { isKeyAsLogin } from './logins.ts'

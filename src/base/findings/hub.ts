@@ -203,7 +203,7 @@ export const HUB = {
   },
   'hub-unresolved': {
     happened:
-      'a reference in `plenum.yaml` has no value, for example because an environment variable is not set. The reference can be in an entry, or in the Vault credentials under `environments`',
+      'a reference in `plenum.yaml` has no value, for example because an environment variable is not set, or has a placeholder such as `your_key_here`. The reference can be in an entry, or in the Vault credentials under `environments`',
     fix: 'set the environment variable, or add it to one of the files in `env_files`',
   },
   'hub-uri': {

@@ -83,7 +83,8 @@ export interface IsolationFinding {
 }
 
 /** A malformed or missing field value in an entry that is otherwise readable. */
-export type ValueFinding = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & ValueProblem
+export type ValueFinding = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> &
+  ValueProblem & { readonly isPlaceholder?: true }
 
 export interface VerifyReport {
   /** The declared version of apache-airflow-providers-hashicorp. */

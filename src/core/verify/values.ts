@@ -10,22 +10,19 @@ import type { SecretData } from '../../vault/index.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import type { ValueFinding, VerifyReport } from './findings.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { placeholderProblems } from '../../hub/value-problems.ts'
 
 export function valueFindings(hub: Hub, entry: DeclaredEntry, data: SecretData): ValueFinding[] {
   const { kind, id, project } = entry
-  return [
+  const problems = [
     ...unanswered(entry, data.reveal()),
     ...emptyConnections(hub, entry, data),
     ...problemsOfData(entry, data, hub.airflow),
-  ].map(({ field, severity, text, hint }) => ({
-    kind,
-    id,
-    project,
-    field,
-    severity,
-    text,
-    hint,
-  }))
+  ].map(({ field, severity, text, hint }): ValueFinding => ({ kind, id, project, field, severity, text, hint }))
+  const placeholders = placeholderProblems(entry, data).map(
+    (problem): ValueFinding => ({ kind, id, project, ...problem, isPlaceholder: true }),
+  )
+  return [...problems, ...placeholders]
 }
 
 /**
@@ -46,11 +43,14 @@ export function isOk({ lookups, isolation, values = [] }: Omit<VerifyReport, 'ok
 }
 
 /**
- * Downgrades value problems to warnings. Used by `up` and `adopt`, which must also work for a hub with placeholder
- * values.
+ * Downgrades value problems to warnings. Used by `up`, which must also work for a hub with malformed values.
+ * A placeholder stays an error, like any missing value.
  */
 export function withValuesAsWarnings(report: VerifyReport): VerifyReport {
-  const lenient = { ...report, values: (report.values ?? []).map((one) => ({ ...one, severity: 'warning' as const })) }
+  const values = (report.values ?? []).map((one) =>
+    one.isPlaceholder ? one : { ...one, severity: 'warning' as const },
+  )
+  const lenient = { ...report, values }
   return { ...lenient, ok: isOk(lenient) }
 }
 

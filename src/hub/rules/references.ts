@@ -5,11 +5,11 @@
  * The Vault credentials under `environments` are not checked, because production credentials need not be available
  * during development.
  *
- * Invariant: messages never contain a value. Values are checked only for presence, encoding and size, and for being a
- * valid port or URI where one is required.
+ * Invariant: messages never contain a value. Values are checked only for presence, encoding and size, for being a
+ * placeholder, and for being a valid port or URI where one is required.
  */
 import { dirname, relative, resolve } from 'node:path'
-import { isSecretName } from '../../airflow/detect/index.ts'
+import { findPlaceholders, isSecretName } from '../../airflow/detect/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { MAX_FILE_SIZE } from '../../base/text/index.ts'
 import { isSourceReference } from '../allow-list.ts'
@@ -187,6 +187,14 @@ function checkValue(
     const large = `${what} is larger than 1 MB, Vault's default limit for a single value`
     findings.warning(spot, { code: 'hub-too-large', text: large })
   }
+  const names = [entry.kind === 'variable' ? entry.id : (splitFieldPath(field.name).at(-1) ?? '')]
+  if (field.reference.kind === 'env') names.push(field.reference.name)
+  if (names.some((name) => findPlaceholders(name, text).length > 0))
+    findings.error(spot, {
+      code: 'hub-unresolved',
+      text: `${what} has a placeholder instead of a value`,
+      hint: 'set the real value; if this text is the real value, write it as  { literal: … }  in plenum.yaml',
+    })
   const isSecret =
     entry.kind === 'secret' ||
     (entry.kind === 'variable' ? isSecretName(entry.id) : splitFieldPath(field.name).some(isSecretName))

@@ -260,6 +260,12 @@ const WRONG: readonly Case[] = [
     `error hub-unresolved at ${AT}.connections.a.extra.x.y`,
   ],
   [
+    'a variable that has a placeholder',
+    connection('password: { env: A }'),
+    `error hub-unresolved at ${AT}.connections.a.password`,
+    { env: { A: 'your_key_here' } },
+  ],
+  [
     'a variable that is empty',
     connection('password: { env: A }'),
     `warning hub-empty-value at ${AT}.connections.a.password`,

@@ -153,19 +153,42 @@ it('keeps its values, and warns, if the environment of --from cannot be read', a
   expect(await clone.up('--from staging')).toMatchObject({ status: 0, stderr: expect.stringContaining('not compared') })
 })
 
-it('warns of a placeholder, and takes a variable that is empty in the file of --from', async () => {
+it('lacks a placeholder until a source has the value, and takes a variable that is empty in the file of --from', async () => {
   const clone = await cloneOf(compose('env_file: .env'), REAL)
-  const sample = 'PIT_TOKEN=your_api_key_here\nMILL_TOKEN=kanary-mill-4711\n'
-  for (const name of ['.env.example', '.env']) clone.write(name, sample)
-  clone.write('given', "AIRFLOW_VAR_GATE_TOKEN=''\n")
-  expect(await clone.up('--from given')).toMatchObject({
-    status: 0,
-    stderr: expect.stringContaining('stored the placeholders of .env.example for PIT_TOKEN\n'),
-  })
+  clone.write('.env', 'PIT_TOKEN=your_api_key_here\nMILL_TOKEN=kanary-mill-4711\n')
+  clone.write('given', "AIRFLOW_VAR_GATE_TOKEN=''\nPIT_TOKEN=<your-token>\n")
+  expect(await clone.up('--from given')).toMatchObject({ status: 1, stderr: expect.stringContaining('  PIT_TOKEN\n') })
   expect(await clone.run('show gate_token --reveal')).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(/^\s*$/),
   })
+  expect((await clone.run('verify --no-airflow')).status).toBe(1)
+  await clone.run('down')
+  expect((await clone.up('', { PIT_TOKEN: 'kanary-pit-4711' })).status).toBe(0)
+  expect(await clone.show('PIT_TOKEN')).toEqual(['kanary-pit-4711'])
+})
+
+it("takes `changeme` only as the password of the project's own database", async () => {
+  const lines = [
+    'environment:',
+    '  AIRFLOW_CONN_SEA: postgres://u:${SEA_PASSWORD}@sea-db',
+    '  AIRFLOW_VAR_GATE_TOKEN: ${GATE_TOKEN}',
+  ]
+  const database = '  sea-db:\n    image: postgres:17\n    environment:\n      POSTGRES_PASSWORD: ${SEA_PASSWORD}\n'
+  const clone = await cloneOf(
+    compose(...lines) + database,
+    'SEA_PASSWORD=kanary-sea-4711\nGATE_TOKEN=kanary-gate-4711\n',
+  )
+  clone.write('.env', 'SEA_PASSWORD=changeme\nGATE_TOKEN=changeme\n')
+  expect((await clone.up()).status).toBe(1)
+  expect(await clone.show('sea password', 'gate_token')).toEqual(['changeme', ''])
+})
+
+it('adopts a connection with a placeholder as it is', async () => {
+  const sea = '{"conn_type": "http", "password": "kanary-sea-4711", "extra": {"api_key": "your_key_here"}}'
+  const clone = await cloneOf(compose('env_file: .env'), `${REAL}AIRFLOW_CONN_SEA='${sea}'\n`)
+  const first = { cwd: clone.cwd.replace(/-clone$/, ''), env: { HOME: work } }
+  expect((await runPlenum(['show', 'sea', '--reveal', 'extra.api_key'], first)).stdout.trim()).toBe('your_key_here')
 })
 
 it('says that a value which was built from a variable does not follow it', async () => {

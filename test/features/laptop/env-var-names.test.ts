@@ -124,8 +124,23 @@ it("imports into the hub's only project", async () => {
   const { run, dotenv, yaml } = hubWith('\n  shop: { connections: {} }')
   dotenv('AIRFLOW_VAR_ZONE=north\nTILL_TOKEN=till-4711\n')
   await run('import env-file .env --yes --port 0')
-  expect(yaml().split('projects:')[1]?.match(/^ {2}\w+/gm)).toEqual(['  shop'])
+  expect(
+    yaml()
+      .split('projects:')[1]
+      ?.match(/^ {2}\w+/gm),
+  ).toEqual(['  shop'])
   await run('import check env-file .env --port 0')
+})
+
+it('fails for a stored placeholder until it is replaced, but not for a password that may work', async () => {
+  const { run, dotenv } = hubWith('\n  shop: { connections: {} }')
+  dotenv('AIRFLOW_VAR_TILL_KEY=your_key_here\nAIRFLOW_CONN_STOCK=postgres://u:changeme@db/stock\n')
+  await run('import env-file .env --yes --port 0')
+  for (const line of ['up --detach --port 0', 'verify', 'status'])
+    expect(await run(line, '', 1)).toContain('placeholder')
+  await run('set till_key --yes', 'planted')
+  await run('verify')
+  await run('down')
 })
 
 it('knows a connection that Airflow gets as a variable', async () => {

@@ -1,4 +1,4 @@
-/** Warns if a clone was filled with placeholders, or with other values than its services had before the adoption. */
+/** Warns if a clone was filled with other values than its services had before the adoption. */
 import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import { interpolate } from '../../../sources/read/compose/interpolation.ts'
@@ -9,12 +9,10 @@ import { someOf } from '../model/step.ts'
 import type { Project } from '../project/project.ts'
 import { resolveFiles } from '../project/resolved.ts'
 import type { Clone } from './choose-values.ts'
-import { envFilesOf, processVariables, fileVariables } from './clone-files.ts'
+import { envFilesOf, processVariables } from './clone-files.ts'
 import { filesBeforeAdoption } from './history.ts'
-import { differingNames, servedVariables, type Served } from './model/differences.ts'
+import { differingNames, servedVariables } from './model/differences.ts'
 import type { Held } from './model/given-values.ts'
-import { isLiteral, projectFiles } from '../../doctor/index.ts'
-import { isSampleFile } from '../../../hub/index.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 /** `filled` is only what this run wrote, because an older value may have been changed on purpose. */
@@ -29,7 +27,6 @@ export async function compareFilled(clone: Clone, filled: readonly Held[]): Prom
   } = clone
   const served = filled.flatMap((one) => servedVariables(hub.hub, one))
   if (served.length === 0) return
-  warnOfPlaceholders(clone, served)
   if (project.deployment.kind !== 'compose') return
   const old = filesBeforeAdoption(project)
   const before = await resolveOld(project, old, signal)
@@ -49,24 +46,6 @@ export async function compareFilled(clone: Clone, filled: readonly Held[]): Prom
       `the containers get other values from Vault than the compose files gave them before the adoption: ${names.join(', ')}`,
       `if that is not intended, correct them with ${plenum('set')}`,
     )
-}
-
-/** A pipeline may work with the placeholders of a copied sample, so they are stored all the same. */
-function warnOfPlaceholders({ project, observer }: Clone, served: readonly Served[]): void {
-  const { paths } = projectFiles(project.folder, project.env.all())
-  for (const path of paths.filter((one) => isSampleFile(one) && formatOf(one) === 'env')) {
-    const sample = fileVariables(project.originalFile(path), project.env)
-    const copied = served.filter(({ name, isSame }) => {
-      const value = sample.get(name)
-      return value !== undefined && !isLiteral(value.reveal()) && isSame(value)
-    })
-    if (copied.length > 0)
-      warn(
-        observer,
-        `stored the placeholders of ${path} for ${copied.map(({ name }) => name).join(', ')}`,
-        `replace them with ${plenum('set')}, or with ${plenum('up --from FILE')} in a terminal`,
-      )
-  }
 }
 
 function resolveOld(

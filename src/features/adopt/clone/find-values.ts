@@ -39,6 +39,7 @@ import { fromFiles } from './from-files.ts'
 import { ImportError } from '../../../sources/read/index.ts'
 import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
 import { decodeLossy } from '../../../base/text/index.ts'
+import { placeholderTest } from './placeholders.ts'
 
 interface FindOptions extends OperationOptions {
   /** The file of `--from`. */
@@ -56,6 +57,7 @@ export function suppliedVariables(
   const [given, shell] = [file ? [{ ...file, isGiven: true }] : [], processVariables(project.env)]
   // Compose interpolates only with the shell and `.env`.
   const scope = [...given, shell, ...(files.length === 0 ? [] : envFilesOf(project, []))]
+  const isPlaceholder = placeholderTest(project)
   const lookup = (name: string): string | undefined => scope.flatMap(({ get }) => get(name) ?? [])[0]?.reveal()
   const built = [...project.moveRecord()].flatMap(([name, template]): Variables | [] => {
     const result = interpolate(template, lookup, new ExpansionBudget())
@@ -79,7 +81,7 @@ export function suppliedVariables(
     ...filled.filter((one) => !ahead.includes(one)),
     ...[shell, ...files].map(usable),
     ...built.filter((one) => one.isDefault),
-  ]
+  ].map((source) => withoutUnusedLines(source, isPlaceholder))
 }
 
 /** What each service gets comes first, because two services may load different files. */
@@ -113,7 +115,9 @@ export async function findValues(
   const skipsFiles = isLost || !ownsFiles(hub)
   const sources = suppliedVariables(project, file, skipsFiles ? [] : ownVariables(project), isUnused)
   const old = filesBeforeAdoption(project)
-  const earlier = skipsFiles ? [] : earlierVariables(project, old)
+  const isPlaceholder = placeholderTest(project)
+  const real = (source: Variables): Variables => withoutUnusedLines(source, isPlaceholder)
+  const earlier = skipsFiles ? [] : earlierVariables(project, old).map(real)
   const [found, rest]: [Found[], DeclaredEntry[]] = [[], []]
   for (const entry of wanted) {
     const given =
@@ -122,7 +126,7 @@ export async function findValues(
         : givenValue(
             entry,
             hub.hub.entries,
-            isEnvCopy(entry) && ownsFiles(hub) ? [...sources, ...containerVariables(project)] : sources,
+            isEnvCopy(entry) && ownsFiles(hub) ? [...sources, ...containerVariables(project).map(real)] : sources,
           )
     if (given === undefined) rest.push(entry)
     else if ('problem' in given) warn(observer, given.problem)

@@ -17,6 +17,7 @@ import { rewrittenEntry } from './model/rewritten.ts'
 import { entryParts } from '../model/file-secrets.ts'
 import { teamsOf } from '../model/teams.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { placeholderTest } from './placeholders.ts'
 
 interface Search extends OperationOptions {
   readonly file?: EnvFile | undefined
@@ -49,10 +50,15 @@ export async function fromFiles(hub: OpenHub, project: Project, search: Search):
     const value = name === undefined ? undefined : envFile?.get(name)
     return name !== undefined && value !== undefined && isUnused(name, value.reveal())
   }
+  const isPlaceholder = placeholderTest(project)
   const all = (await readLocalSources('folder', [home], reading, signal))
     .reread(old)
     .flatMap(({ found }) => found.filter(({ fromShell = [] }) => fromShell.every((name) => processEnv[name])))
     .filter((one) => !isUnusedLine(one))
+    .filter(
+      ({ kind, id, data }) =>
+        !isPlaceholder(id, kind === 'connection' ? data.reveal() : textOf(data.reveal()['value'])),
+    )
   const isOld = ({ origin: { place } }: FoundEntry): boolean => 'file' in place && old.has(place.file)
   const names = rewrittenNames(project, old)
   const fromGit = new Set<string>()

@@ -81,8 +81,8 @@ export async function verifyAdoption(
       const access = accessOf(hub.hub, hub.target)
       const report = await verifyWithCredentials(hub, { access, endpoint, user, observer, signal })
       const untried = untriedRoles(report)
-      // Malformed values are only warnings, because they were already malformed before the adoption.
-      const { ok, lookups, isolation } = withValuesAsWarnings(withoutUntried(report))
+      // Malformed values and placeholders do not count, because tasks got the same ones before the adoption.
+      const { ok, lookups, isolation } = withValuesAsWarnings({ ...withoutUntried(report), values: [] })
       const dags = await load(planned, after, after.some(({ readsHub }) => readsHub) ? endpoint : undefined, options)
       // With the embedded server, the next step is `plenum up`, which writes the values in plenum.yaml.
       const isUpNext = hub.target.kind === 'embedded'

@@ -1,6 +1,6 @@
 /** Classifies the values found in files as variable references, placeholders or plaintext secrets. */
 import { AGENT_TOKEN, hasSpilledPassword, jsonObjectOf } from '../../../airflow/index.ts'
-import { findStandIn } from '../../../airflow/detect/index.ts'
+import { findStandIn, isPlaceholder } from '../../../airflow/detect/index.ts'
 import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { interpolate } from '../../../sources/read/compose/interpolation.ts'
 
@@ -19,8 +19,8 @@ export function expandKnownVariables(text: string, known: ReadonlyMap<string, st
 }
 
 const REFERENCE = /\$[{(]|^\$+\w+$|^\$[a-z-]+:[\w.-]+$|\{\{|^\{\w+\}$|^<.*>$|^%\(\w+\)s$|^`|^ENC\[/
-const PLACEHOLDER =
-  /^(?:\**|x+|\.{3}|(?:change|replace)[-_ ]?(?:me|this|it).*|your[-_ ].*|todo|placeholder|dummy|example|test|minioadmin|localstack|true|false|none|null|~)$/i
+const HARMLESS =
+  /^(?:x*|(?:change|replace)[-_ ]?it.*|dummy|example|test|minioadmin|localstack|true|false|none|null|~)$/i
 
 /**
  * Checks whether `text` is an actual secret rather than a variable reference or a placeholder. In `${X:-y}`, the
@@ -30,7 +30,8 @@ export function isLiteral(text: string): boolean {
   const value = withDefaults(text).trim()
   if (value === AGENT_TOKEN) return false
   const isEmptyPem = value.startsWith('-----BEGIN') && !/(?![Xx]{8})[A-Za-z\d+/]{8}[A-Za-z\d+/]{32}/.test(value)
-  return !isEmptyPem && !REFERENCE.test(value) && !PLACEHOLDER.test(value) && findStandIn(value) === undefined
+  if (isEmptyPem || isPlaceholder(value)) return false
+  return !REFERENCE.test(value) && !HARMLESS.test(value) && findStandIn(value) === undefined
 }
 
 export function isTrue(text: string): boolean {

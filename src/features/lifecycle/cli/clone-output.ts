@@ -26,7 +26,7 @@ export function missingLines(report: UpReport, { missing, lacking }: FilledClone
   if (names.length === 0) return []
   return [
     '',
-    'Values are missing. Pass --from with an env file or another checkout, or set these variables:',
+    'Values are missing, or are placeholders. Pass --from with an env file or another checkout, or set these variables:',
     ...[...new Set(names)].map((name) => `  ${visible(name)}`),
   ]
 }
