@@ -11,7 +11,11 @@ export function startServers(): Promise<[Cluster, KeyedCluster]> {
 
 export async function prepareVault(cluster: Cluster, vault: KeyedCluster): Promise<void> {
   await initCluster(vault.hub, vault.how())
-  await withEveryLogin(vault.at('.'), 'prod', () => hardenCluster(vault.hub, vault.how()), ['backup', 'renew'])
+  await withEveryLogin(vault.at('.'), 'prod', () => hardenCluster(vault.hub, vault.how()), [
+    'backup',
+    'monitor',
+    'renew',
+  ])
   const body = {
     kubernetes_host: cluster.address,
     kubernetes_ca_cert: cluster.ca,

@@ -180,7 +180,8 @@ describe('a node with Shamir shares', () => {
       if (seen.size < seen.add(path).size) throw new Error('cut off')
     })
     let failure = 'cut off'
-    const harden = () => withEveryLogin(c.at('.'), 'prod', () => hardenCluster(c.hub, c.how()), ['backup', 'renew'])
+    const harden = () =>
+      withEveryLogin(c.at('.'), 'prod', () => hardenCluster(c.hub, c.how()), ['backup', 'monitor', 'renew'])
     while (failure.includes('cut off')) failure = await failureOf(harden())
     expect(failure).toBe('none')
     expect([...seen]).toEqual(expect.arrayContaining(['sys/mounts/secret', 'auth/token/revoke-self']))

@@ -95,7 +95,7 @@ beforeAll(async () => {
   hub = plenum.openHub({ hub: c.hub.hub.file, environment: 'prod' }, plenum.silent)
   await plenum.initCluster(hub, c.how())
   await plenum.unsealCluster(hub, c.how())
-  await withEveryLogin(c.at('.'), 'prod', () => plenum.hardenCluster(hub, c.how()), ['backup', 'renew'])
+  await withEveryLogin(c.at('.'), 'prod', () => plenum.hardenCluster(hub, c.how()), ['backup', 'monitor', 'renew'])
   await apply()
   writeMonitoringFiles(hub, { mailTo: 'ops@example.com', smtp: 'localhost:25', runbook: '{{', observer: plenum.silent })
   server = await startTestServer({ mount: null })

@@ -76,7 +76,7 @@ it('finishes hardening after the leader dies, and reports the dead node', async 
   const dead = (await clusterStatus(c.hub, c.how())).nodes.findIndex(({ state }) => state === 'active')
   const approve = () => c.nodes.kill(`vault-${dead + 1}`).then(() => true)
   expect(await failureOf(hardenCluster(c.hub, { ...c.how(), approve }))).toMatch(/^(?:none|cluster-not-hardened)/)
-  await withEveryLogin(c.at('.'), 'prod', () => hardenCluster(c.hub, c.how()), ['backup', 'renew'])
+  await withEveryLogin(c.at('.'), 'prod', () => hardenCluster(c.hub, c.how()), ['backup', 'monitor', 'renew'])
   const { nodes, errors, rootTokens, members } = await clusterStatus(c.hub, c.how())
   expect([nodes[dead]?.state, errors[0]?.code, rootTokens, members?.length]).toEqual([
     'unreachable',
