@@ -208,7 +208,11 @@ describe.each(AIRFLOW_LINES)(`Airflow %s (seed ${SEED})`, (line) => {
 
   it('reads or rejects every URI as parseConnectionUri does', () => {
     const different = uris.flatMap((text, index) => {
-      const expected = ours(text)
+      const parsed = ours(text)
+      // Only the Task SDK keeps an empty password, which empty-fields.test.ts checks.
+      const expected =
+        parsed &&
+        Object.fromEntries(Object.entries(parsed).filter(([name, value]) => name !== 'password' || value !== ''))
       if (expected === undefined && BRACKETS.test(text)) return []
       const variants = expected === undefined ? [undefined] : [expected, typedExtra(expected)]
       return Object.entries(answer.uris[index] ?? {})
