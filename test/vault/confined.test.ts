@@ -364,7 +364,7 @@ describe('revoking access', () => {
     await hub.ok('revoke broker --yes')
     expect(await statusOf(await hub.loginAs('airflow'), 'GET hubs/data/quay/c/broker')).toBe(403)
     expect((await hub.run('revoke broker --lift --yes')).stderr).toContain('[value-revoked]')
-    await hub.ok('revoke broker --accept --yes')
+    for (const id of ['broker', 'signing']) await hub.ok(`revoke ${id} --accept --yes`)
     for (const id of ['broker', 'signing']) hub.execute((await hub.run(`revoke ${id} --lift --yes`)).stdout)
     const { checks } = JSON.parse((await hub.run('verify --json')).stdout)
     expect(checks.filter(({ state }) => state === 'problem')).toEqual([])
