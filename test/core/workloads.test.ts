@@ -120,6 +120,8 @@ describe('consent', () => {
     expect(await machine.declare({ command: ['hop', 'two'] }).starts('verify')).toBe(false)
     expect((await machine.plenum('trust list')).stdout).toContain('hop one')
     await machine.plenum('trust remove')
+    // That also withdrew the consent to use the store.
+    expect((await machine.plenum('init --trust')).status).toBe(0)
     expect(await machine.declare({ command: ['hop', 'one'] }).starts('verify')).toBe(false)
   })
 
