@@ -193,7 +193,7 @@ function checkValue(
     findings.error(spot, {
       code: 'hub-unresolved',
       text: `${what} has a placeholder instead of a value`,
-      hint: 'set the real value; if this text is the real value, write it as  { literal: … }  in plenum.yaml',
+      hint: 'set the real value; if this text is the real value, replace the reference with  { prompt: … }  in plenum.yaml',
     })
   const isSecret =
     entry.kind === 'secret' ||
