@@ -123,16 +123,16 @@ function plainOf(node: YamlNode): Json {
 
 const emptyIsNone = (text: string | null): string | null => (text === '' ? null : text)
 const extraOf = (text: string | null): string | null | undefined =>
-  text === null || text === '' || meaning(text) === '[]' ? null : meaning(text)
+  text === null || text === '' ? null : meaning(text)
 
 function fieldsOf(row: ConnectionRow): Record<string, unknown> {
   return {
     conn_type: row.conn_type ?? '',
     description: emptyIsNone(row.description),
-    host: emptyIsNone(row.host),
-    login: emptyIsNone(row.login),
-    password: emptyIsNone(row.password),
-    schema: emptyIsNone(row.schema),
+    host: row.host,
+    login: row.login,
+    password: row.password,
+    schema: row.schema,
     port: row.port,
     extra: extraOf(row.extra),
   }
@@ -142,6 +142,12 @@ function fieldsFound({ data }: FoundEntry): Record<string, unknown> {
   const { extra = null, ...fields } = data.reveal()
   const text = extra === null || typeof extra === 'string' ? extra : JSON.stringify(extra)
   return { conn_type: '', ...NOTHING, ...fields, extra: extraOf(text) }
+}
+
+/** Airflow writes the same URI for an empty field and a missing one. */
+function alikeInUri(fields) {
+  const texts = ['host', 'login', 'password', 'schema'].map((name) => [name, emptyIsNone(fields[name])])
+  return { ...fields, ...Object.fromEntries(texts), extra: fields.extra === '[]' ? null : fields.extra }
 }
 
 const lossy = ({ notes }: FoundEntry): string =>
@@ -201,14 +207,14 @@ describe.each(AIRFLOW_LINES)('exports of Airflow %s', (line) => {
         const note = ours === undefined ? '' : lossy(ours)
         const { conn_type: type } = row
         const wanted = {
-          ...fieldsOf(row),
+          ...alikeInUri(fieldsOf(row)),
           ...(note.includes('description') ? { description: null } : {}),
           ...(note.includes('capital letters in the connection type')
             ? { conn_type: normalizeConnType((type ?? '').toLowerCase()) }
             : {}),
           ...(note.includes('a port of 0') && row.port === 0 ? { port: null } : {}),
         }
-        const got = ours === undefined ? undefined : fieldsFound(ours)
+        const got = ours === undefined ? undefined : alikeInUri(fieldsFound(ours))
         const isSame = JSON.stringify(got, Object.keys(wanted)) === JSON.stringify(wanted, Object.keys(wanted))
         return isSame ? [] : [{ id: row.conn_id, wanted, got }]
       })

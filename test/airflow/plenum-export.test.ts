@@ -75,7 +75,7 @@ function hubFor(name: string, line: AirflowLine, mount = 'secret') {
   mkdirSync(folder)
   const hub = {
     version: 1,
-    hub: mount === 'secret' ? 'demo' : mount,
+    hub: mount === 'secret' ? 'test' : mount,
     airflow: { version: line, provider: line === '3.4' ? '4.8' : '4.7.1' },
     vault: { mount },
     projects: { all: {} },
@@ -109,7 +109,8 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
 
   beforeAll(async () => {
     const { folder, plenum } = hubFor(line, line)
-    expect((await plenum('export', 'variables', '--out', 'variables.json')).status).toBe(0)
+    const variables = await plenum('export', 'variables', '--out', 'variables.json')
+    expect(variables.status, variables.stderr).toBe(0)
     const { stderr } = await plenum('export', 'connections', '--out', 'connections.json')
     const named = [...stderr.matchAll(/^plenum: connection (\S+) was not exported/gm)].map(
       ([, one]) => `connection:${one}`,
@@ -171,7 +172,7 @@ it('`plenum import` of the export gives another hub the same entries', async () 
   const options = ['--project', 'all', '--yes', ...except.flatMap((one) => ['--except', one])]
   const imported = await second.plenum('import', 'airflow-export', ...files, ...options)
   expect(imported.status, imported.stderr.slice(-500)).toBe(0)
-  // Plenum does not store empty fields, and this provider version treats port 0 as no port.
+  // An export's empty fields count as missing here, and this provider version treats port 0 as no port.
   const entriesOf = (json: string) =>
     Object.entries<Json>(JSON.parse(json))
       .filter(([key]) => !except.includes(key))

@@ -846,6 +846,11 @@ const WRONG: readonly Case[] = [
       `error hub-env-var at ${AT}.env_vars.${name}`,
     ],
   ),
+  [
+    'an entry with the former ID of another',
+    project('variables: { a: x, b: y }\nrenamed: { variables: { a: b } }'),
+    `error hub-renamed at ${AT}.renamed.variables`,
+  ],
   // Versions
   ['an invalid Airflow version', hub(HEAD.replace('"3.3"', 'latest')), 'error hub-version at airflow.version'],
   ['an Airflow version that is too old', hub(HEAD.replace('"3.3"', '"1.10"')), 'error hub-version at airflow.version'],
