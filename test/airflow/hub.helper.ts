@@ -27,7 +27,7 @@ export interface HubFolder {
 
 export function hubFolder(folder: string): HubFolder {
   const home = join(folder, 'home')
-  const env = { HOME: home, XDG_CONFIG_HOME: join(home, '.config') }
+  const env = { HOME: home, XDG_CONFIG_HOME: join(home, '.config'), XDG_DATA_HOME: join(home, '.local/share') }
   mkdirSync(env.XDG_CONFIG_HOME, { recursive: true })
   const command = (args: readonly string[]): readonly string[] => [PLENUM_MAIN, ...args, '--hub', folder]
   const plenum: HubFolder['plenum'] = async (args, more = {}) => {
