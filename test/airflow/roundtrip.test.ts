@@ -54,22 +54,22 @@ function typed(value: Json | undefined): Json {
 }
 
 /**
- * Returns the connection as Airflow must read it. An empty field counts as unset, and so does port 0 from provider
- * 4.7.2 on.
+ * Returns the connection as Airflow must read it. An empty type or description counts as unset, and so does port 0
+ * from provider 4.7.2 on.
  */
-function expected(one: Connection, line: AirflowLine): Json {
+function expected(one: Connection, line: AirflowLine, reader: string): Json {
   const { connType, description, host, login, password, schema, port, extra } = one
   const filled = (value: string | undefined): Json => typed(value === '' ? undefined : value)
-  const clearExtra = extra?.reveal() ?? {}
   return {
     conn_type: filled(normalizeConnType(connType)),
     description: filled(description),
-    host: filled(host),
-    login: filled(login),
-    password: filled(password?.reveal()),
-    schema: filled(schema),
+    host: typed(host),
+    login: typed(login),
+    // Airflow's model takes an empty password for none, and the Task SDK keeps it.
+    password: (reader === 'model' ? filled : typed)(password?.reveal()),
+    schema: typed(schema),
     port: typed(port === 0 && line === '3.4' ? undefined : port),
-    extra: typed(Object.keys(clearExtra).length === 0 ? undefined : clearExtra),
+    extra: typed(extra?.reveal()),
   }
 }
 
@@ -130,9 +130,9 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
 
   it(`gets each of ${connections.length} connections as it was generated`, () => {
     const different = connections.flatMap((one) => {
-      const wanted = canonicalJson(expected(one, line))
+      const wanted = Object.fromEntries(classes.map((name) => [name, canonicalJson(expected(one, line, name))]))
       const got = foundFor('connection', one.connId)
-      const wrong = got.filter((reading) => canonicalJson(reading.found) !== wanted)
+      const wrong = got.filter((reading) => canonicalJson(reading.found) !== wanted[reading.class])
       return got.length === classes.length && wrong.length === 0 ? [] : [{ id: one.connId, wanted, wrong }]
     })
     expect(firstOf(different)).toEqual(NONE)
