@@ -36,7 +36,7 @@ import { METADATA_HINT, metadataProblem } from '../../hub/formats/metadata-limit
 import { denied } from './refusals.ts'
 import { hasWorktreeStore } from '../runtime/other-checkout.ts'
 import { withLease } from '../lease/lease.ts'
-import { requireApplied } from '../runtime/check-environment.ts'
+import { recordEnvironment, requireApplied } from '../runtime/check-environment.ts'
 import { requireNoRename } from './unfinished-rename.ts'
 import { loginSource } from '../runtime/connect.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -150,7 +150,11 @@ export async function propose(
     if (summary.action !== 'rename' && now.isLive) await requireNoRename(session, entry, now.marks)
     await announce?.()
     const version = await saveWithFiles(edits, save)
-    const publish = () => publishHub(hub, { ...session, project: entry.project }, session.hub)
+    const publish = async (): Promise<void> => {
+      // A catalog without the record would make a new store pass for an earlier release's.
+      if (isOwnStore(session)) await recordEnvironment(session)
+      await publishHub(hub, { ...session, project: entry.project }, session.hub)
+    }
     for (const step of [...finish(version), ...(edits.changesDeclarations ? [publish] : [])]) {
       try {
         await step()
