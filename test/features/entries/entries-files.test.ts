@@ -111,7 +111,9 @@ it("does not overwrite or hide another user's change", async () => {
 
 it('updates references to a renamed entry, and accepts a file that already has the new id', async () => {
   await hub.rename('db', 'main')
-  expect(hub.text('trading.yaml')).toBe(PROJECT.replace('db:', 'main:').replace('/db', '/main'))
+  expect(hub.text('trading.yaml')).toBe(
+    `${PROJECT.replace('db:', 'main:').replace('/db', '/main')}renamed:\n  connections:\n    db: main\n`,
+  )
   await hub.put('trading.yaml', PROJECT).rename('main', 'db')
   expect(await hub.pending()).toEqual([])
 })
