@@ -144,7 +144,7 @@ it('fills in the empty keys of a first plenum.yaml, and `apply --dry-run` only p
     await at('set db description --yes')
     await at('set db extra.region --yes')
     await at('plan --exit-code')
-    expect(await at('list')).toMatch(/first +variable +region/)
+    expect(await at('list')).toMatch(/main +variable +region/)
   } finally {
     await at('down')
   }
