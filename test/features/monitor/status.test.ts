@@ -69,8 +69,6 @@ it('finds nothing wrong with a hub that is up', async () => {
                      > \`plenum backup --to DIR --recipient KEY --prove\`
     ??  Airflow      not checked in Airflow: no result from \`plenum verify\` yet
                      > run \`plenum verify\`
-                     tasks get old values or defaults during a Vault outage, unless
-                       you set airflow.backend (docs/reference/secrets-backend.md)
     "
   `)
 })

@@ -88,7 +88,7 @@ it('stops trusting a probe after a change, or with age', async () => {
   onTestFinished(() => void vi.useRealTimers())
   for (const change of [
     () => hub.write('connections/broker', BROKER),
-    () => hub.declare({ airflow: { version: '3.2', provider: '4.8' } }),
+    () => hub.declare({ airflow: { version: '3.2', provider: '4.8', backend: 'provider' } }),
     () => hub.target.request('POST', `${secretIds}/destroy`, { body }),
     () => vi.setSystemTime(Date.now() + MAX_PROBE_AGE_MS + 1000),
   ]) {
@@ -142,7 +142,7 @@ it('warns about undefined ids in DAGs, and about an Airflow that does not mask s
   use('dax')
   expect(await status()).toEqual(['dag-ids warning', UNASKED])
   use('day')
-  hub.declare({ airflow: { version: '3.0.4', provider: '4.8' } })
+  hub.declare({ airflow: { version: '3.0.4', provider: '4.8', backend: 'provider' } })
   expect(await status()).toEqual([UNASKED, 'masking warning'])
 })
 
