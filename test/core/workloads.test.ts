@@ -180,7 +180,7 @@ describe('Docker', () => {
     const machine = new Machine()
       .declare(undefined)
       .write({ 'sky/.astro/config.yaml': '', 'sky/Dockerfile': 'FROM astrocrpublic.azurecr.io/runtime:3.1-1\n' })
-    await machine.plenum('adopt --yes --skip database')
+    await machine.plenum('adopt --yes --skip database --backend plenum')
     expect(locationOf(machine.open())).toEqual({ compose: { files: ['sky/docker-compose.override.yml'] } })
     const Labels = {
       'io.astronomer.docker.cli': 'true',

@@ -45,7 +45,7 @@ beforeAll(async () => {
   mkdirSync(folder)
   writeFileSync(
     join(folder, 'plenum.yaml'),
-    `version: 1\nhub: lib\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\n  local: { vault: embedded }\nprojects: { trading: { variables: { symbols: AAPL } } }\n`,
+    `version: 1\nhub: lib\nairflow: { version: "3.3", provider: "4.8", backend: wheel }\nenvironments:\n  dev: { vault: { address: "${server.address}" } }\n  local: { vault: embedded }\nprojects: { trading: { variables: { symbols: AAPL } } }\n`,
   )
   vi.stubEnv('VAULT_TOKEN', server.rootToken.reveal())
   vi.stubEnv('XDG_CONFIG_HOME', join(work, 'config')).stubEnv('XDG_DATA_HOME', join(work, 'data'))

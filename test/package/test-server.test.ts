@@ -135,6 +135,7 @@ describe('a hub in a test server', () => {
       login: 'ann',
       password: 'secret',
       port: 80,
+      schema: '',
     })
     expect(await data(client, 'hub', 'airflow/connections/undeclared')).toMatchObject({ host: 'u.example.com' })
     expect(await data(client, 'hub', 'airflow/connections/theirs')).toMatchObject({ host: 't.example.com' })
