@@ -214,13 +214,15 @@ export async function verifyImport(
   const tokens = await requestRoleTokens(hub, kubectl)
   const used = access.roles.filter((role) => isReader(role.purpose) || isRoleInUse(hub.hub, role))
   const lacking = used.filter((role) => endpoint.kind !== hub.target.kind || !storesLogin(hub, role))
-  const borrowed = await withClient(connect(hub, { as: 'operator', endpoint }), (user) =>
-    borrowCredentials(lacking, { access, operator: () => user, signal }),
-  )
+  const borrowed = lacking.some(({ login }) => login === undefined)
+    ? await withClient(connect(hub, { as: 'operator', endpoint }), (user) =>
+        borrowCredentials(lacking, { access, operator: () => user, signal }),
+      )
+    : undefined
   const clientFor = (role: HubRole): VaultClient => {
     const missing = missingToken(hub, role, tokens)
     if (missing === undefined)
-      return connect(hub, { as: role, endpoint, issued: borrowed.get(role), jwt: tokens.get(role.name)?.jwt })
+      return connect(hub, { as: role, endpoint, issued: borrowed?.get(role), jwt: tokens.get(role.name)?.jwt })
     if (!requiresReaders) return connect(hub, { as: 'operator', endpoint })
     throw new CommandError('platform-token-missing', `cannot log in as role ${role.name}: ${missing.text}`, {
       hint:
