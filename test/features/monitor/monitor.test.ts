@@ -23,7 +23,7 @@ const place = hubFolder(fs.mkdtempSync(join(tmpdir(), 'plenum-monitor-')))
 const at = (name: string): string => join(place.folder, name)
 const read = (name: string): string => fs.readFileSync(at(name), 'utf8')
 const run = (words: string) => place.plenum(['monitor', ...words.split(' ')])
-const open = () => openHub({ hub: place.folder, environment: 'dev' }, silent)
+const open = () => openHub({ hub: place.folder, environment: 'dev', processEnv: place.env }, silent)
 const lacks = (program: string): boolean => spawnSync(program, ['--version']).status !== 0
 const ONCE = '--once -q --skip backup review'
 const BROKER = 'airflow/connections/trading/broker'

@@ -80,7 +80,7 @@ it('lists the steps of each command in a dry run', async () => {
     ['remove previewed', 'would remove'],
   ]) {
     const env = { VAULT_TOKEN: operator, HOME: join(hub.folder, 'home') }
-    const ran = await runPlenum(`people ${line} --dry-run --yes`.split(' '), { cwd: hub.folder, env })
+    const ran = await runPlenum(`people ${line} --dry-run --yes --trust`.split(' '), { cwd: hub.folder, env })
     expect([ran.status, ran.stdout], ran.stderr).toEqual([0, expect.stringContaining(step)])
     expect(ran.stdout).not.toContain('#wrap')
   }
