@@ -41,7 +41,7 @@ describe('verify', () => {
       join(place.hub, 'plenum.yaml'),
       `version: 1
 hub: demo
-airflow: { version: "3.3", provider: "4.8", page: true }
+airflow: { version: "3.3", provider: "4.8", backend: provider, page: true }
 environments:
   dev: { vault: embedded, containers: true, listen: "127.0.0.1:${await freePort()}", agent: { ports: { project-shop: 8301 } } }
 projects:
@@ -83,7 +83,7 @@ projects:
 
   it('fails for a wrong setting, mode or kind of file, without a failed login', async () => {
     const failedLogins = () =>
-      read(join(place.run, 'audit.log'))
+      read(join(place.data, 'audit.log'))
         .split('\n')
         .filter((line) => line.includes('approle/login') && line.includes('"error"'))
     const before = failedLogins()
