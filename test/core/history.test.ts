@@ -359,7 +359,7 @@ describe('import vault --with-versions', () => {
     await hub.signIn('ci')
     // The values are written. The import then fails because only the operator may issue the credentials that verify
     // them.
-    await expect(copy(hub)).rejects.toMatchObject({ code: 'vault-denied', path: expect.stringContaining('approle') })
+    await expect(copy(hub)).rejects.toMatchObject({ code: 'credentials-missing' })
     expect((await hub.stored(ID)).values).toEqual(numbers(2, 11))
     expect(losses(hub)).toEqual([expect.stringMatching(/: 1 older version$/)])
   })

@@ -237,7 +237,7 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   const operator = await as('operator', 'connections/feed')
   await operator.press('Restore version 1')
   await operator.press('Save version 4')
-  await operator.sees('This value of password was revoked.')
+  await operator.sees('This value of extra.token, password was revoked.')
   expect((await metadataOf('feed')).version).toBe(3)
 })
 

@@ -26,8 +26,16 @@ export function revocationCheck(seen: EntrySnapshot): RevocationCheck {
       const records = await readRecords(seen)
       return records.length === 0 ? undefined : (data) => findRevoked(seen, records, data)
     },
-    refusal: (_, [first]) =>
-      new Error(`${first ? `This value of ${first.field}` : 'This version'} was revoked. Enter a new value.`),
+    refusal(_, fields) {
+      const what =
+        fields.length === 0
+          ? 'version'
+          : `value of ${fields
+              .map(({ field }) => field)
+              .sort()
+              .join(', ')}`
+      return new Error(`This ${what} was revoked. Enter a new value.`)
+    },
   }
 }
 
