@@ -6,7 +6,7 @@ it.each([
   [['trading'], 'trading'],
   [['trading', 'risk'], 'unassigned'],
   [['trading', 'shared'], 'shared'],
-  [['trading', 'main'], 'main'],
+  [['trading', 'main'], 'unassigned'],
   [['common', 'trading'], 'common'],
   [['shared', 'unassigned'], 'unassigned'],
 ])('the default project of %j is %s', (projects, expected) => {

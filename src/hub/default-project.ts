@@ -3,7 +3,7 @@
 const FIRST = 'main'
 const UNASSIGNED = 'unassigned'
 /** The names of a project that belongs to no team. `plenum adopt` creates `shared` or `common`. */
-const WITHOUT_TEAM = [UNASSIGNED, 'shared', 'common', FIRST]
+const WITHOUT_TEAM = [UNASSIGNED, 'shared', 'common']
 
 /** Returns a new name only if the hub has no project, or several that all belong to teams. */
 export function defaultProject(projects: readonly string[]): string {

@@ -124,13 +124,24 @@ function selectFrom(
     (caseless.length === 0 ? [] : dags()).map(({ path, text }) => ({ path: shown(path), text })),
     caseless.map(({ id }) => id),
   )
+  const holding = options.holding ?? importedInto(hub, options)
   const rules = projectRules(
-    { ...options, holding: options.holding ?? importedInto(hub, options) },
+    { ...options, holding },
     hub.current?.hub.projects.map(({ name }) => name) ?? [],
     [...found.map(({ id }) => id), ...[...asked.values()].flatMap((spellings) => [...spellings.keys()])],
     options.dags === undefined ? [] : dags(),
   )
-  const selection = selectWith(readings, hub, options, { asked, rules, listing: hub.current?.hub.entries })
+  const selectFor = (project: string): Selection =>
+    selectWith(readings, hub, options, {
+      asked,
+      rules: { ...rules, holding: project },
+      listing: hub.current?.hub.entries,
+    })
+  const first = selectFor(rules.holding)
+  // The projects that this import adds count too, or the next import would choose another default.
+  const added = first.entries.flatMap(({ because, project }) => (because === 'holding' ? [] : project))
+  const settled = holding ?? defaultProject([...new Set([...rules.projects, ...added])])
+  const selection = settled === rules.holding ? first : selectFor(settled)
   if (isAfterImport(options)) requireKnownProjects(hub, selection)
   return selection
 }
