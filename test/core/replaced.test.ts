@@ -311,27 +311,29 @@ describe('a field that is not secret', () => {
 })
 
 describe('a sample file', () => {
-  it('warns when it changes a setting, and is not treated as a file that Airflow reads', async () => {
+  it('changes no setting, and is not treated as a file that Airflow reads', async () => {
     const hub = new TwoVaults(PROJECTS.replace('night', '{ env: AIRFLOW_VAR_SHIFT }'))
     await hub.put('.env', `${envOf()}AIRFLOW_VAR_SHIFT=night`).apply('prod')
-    const { warnings, shadowing } = await apply(
+    const { blocked, shadowing } = await apply(
       hub.put('.env', envOf()).put('.env.example', 'AIRFLOW_VAR_SHIFT=day').folder,
     )
-    expect([warnings, shadowing]).toMatchObject([[{ code: 'plan-sample-value' }], []])
+    expect([blocked, shadowing]).toMatchObject([[{ address: 'variable:shift' }], []])
   })
 
-  it.each(['placeholder', ''])('never replaces a secret with "%s", and warns when it creates one', async (value) => {
+  it.each(['placeholder', ''])('never creates a secret, or replaces one with "%s"', async (value) => {
     const hub = new TwoVaults(PROJECTS).put('.env.example', envOf({ PASSWORD: 'sample' }))
-    const { warnings } = await apply(hub.folder)
-    expect(warnings).toMatchObject([{ code: 'plan-sample-value' }])
-    expect(warnings[0].text).toContain('password of broker (PASSWORD in .env.example)')
-    expect((await apply(hub.put('.env', envOf()).folder)).text).toContain('password ($PASSWORD in .env)')
+    const first = await apply(hub.folder)
+    expect(first.blocked).toContainEqual(
+      expect.objectContaining({ text: expect.stringContaining('password comes from PASSWORD in .env.example') }),
+    )
+    expect(await hub.versions('prod', 'connections/broker')).toEqual([])
+    expect((await apply(hub.put('.env', envOf()).folder)).isApplied).toBe(true)
 
     hub.put('.env', '').put('.env.example', `${envOf()}PASSWORD=${value}\n`)
     const { blocked, isApplied } = await apply(hub.folder, { overwrite: true })
     expect(blocked).toMatchObject([
       {
-        text: 'password comes from PASSWORD in .env.example: Plenum never overwrites a secret with a value from a sample file',
+        text: "password comes from PASSWORD in .env.example: a sample file's value is not written to this environment",
       },
     ])
     expect([isApplied, await password(hub)]).toEqual([false, 'leaked'])

@@ -7,11 +7,6 @@ export const APPLY = {
       '`plenum apply` skips the entry. Either someone changed it in Vault without using Plenum, or applying it would revert a field to an earlier value, or the checkout lacks the newest applied commit and would remove something',
     fix: "to keep Vault's value, make the same change in `plenum.yaml` or in the source that it refers to. To replace Vault's value, run `plenum apply --overwrite`",
   },
-  'plan-sample-value': {
-    happened:
-      'warning: a value that will be written to Vault comes from a sample file such as `.env.example`. Plenum does not show this warning for its embedded server',
-    fix: 'set the real value as an environment variable. Alternatively, put it in another file, and list that file before the sample file in `env_files`',
-  },
   'apply-older-checkout': {
     happened:
       'this checkout is behind what was applied, and would put old declarations back. `apply` and `up` write nothing, and other commands warn',

@@ -6,7 +6,7 @@ import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, RevertedField, Verdict } from './plan.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
-export const SAMPLE_HINT = 'set the real value in the environment, or in a file that comes earlier in env_files'
+const SAMPLE_HINT = 'set the real value in the environment, or in a file that comes earlier in env_files'
 
 export function heldBack(
   verdict: Verdict,
@@ -52,7 +52,7 @@ export function heldDeletions(deletions: readonly Change[], drifted: readonly Dr
 
 export function samplesText(samples: Hold['samples']): string {
   const from = samples.map(({ field, source }) => `${field} comes from ${source}`).join('; ')
-  return `${from}: Plenum never overwrites a secret with a value from a sample file`
+  return `${from}: a sample file's value is not written to this environment`
 }
 
 /**

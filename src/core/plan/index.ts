@@ -11,7 +11,7 @@
 export { addressOf, idOf, isEntry, isSettings } from './address.ts'
 export { desiredState, entryMarks } from './desired.ts'
 export { planDocument } from './document.ts'
-export { hasRevoked, revertsHint, revertsText, SAMPLE_HINT, samplesText } from './held-back.ts'
+export { hasRevoked, revertsHint, revertsText, samplesText } from './held-back.ts'
 export { interruptionOf } from './interruption.ts'
 export { isEmptyPlan, isMountReady, makePlan } from './make.ts'
 export type * from './plan.ts'

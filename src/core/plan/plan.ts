@@ -271,7 +271,7 @@ export interface Hold {
   /** The values that the write must recover instead of creating new ones. */
   readonly recovery?: Recovery | undefined
   readonly returns: readonly RevertedField[]
-  /** The secrets that would be overwritten with values from a sample file. */
+  /** The fields that must not get their values from a sample file. */
   readonly samples: readonly { readonly field: string; readonly source: string }[]
   /** A reason to block the write. Takes precedence over `returns` and `samples`. */
   readonly refusal?: Pick<Blocked, 'text' | 'hint'> | undefined

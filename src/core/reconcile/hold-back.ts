@@ -6,7 +6,6 @@
  */
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { assembleData, fieldsOf, type Hub, isCopy, type ResolvedEntry, valueSource } from '../../hub/index.ts'
 import { readSecretVersions, type SecretData, type VaultClient } from '../../vault/index.ts'
@@ -14,16 +13,7 @@ import { hasExpired } from '../../vault/kv2-expiry.ts'
 import { exceededLimit } from '../../vault/size-limits.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
-import {
-  type Actual,
-  type ActualEntry,
-  type Address,
-  addressOf,
-  type Hold,
-  isEntry,
-  type Plan,
-  SAMPLE_HINT,
-} from '../plan/index.ts'
+import { type Actual, type ActualEntry, type Address, addressOf, type Hold, isEntry, type Plan } from '../plan/index.ts'
 import { originalOf } from '../plan/placing.ts'
 import {
   checkoutId,
@@ -31,10 +21,10 @@ import {
   readPredecessors,
   readReturns,
   RevokedValues,
-  secretsFromSamples,
+  refusedSamples,
 } from '../replaced/index.ts'
 import { followsBranch } from '../replaced/follows-branch.ts'
-import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
+import { type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { expiryDate } from './expiry.ts'
 import { readRecoveries } from './recover.ts'
@@ -86,21 +76,17 @@ export async function readHolds(
   const kv = kvMount(client, open.hub.vault.mount, { signal })
   const known = { kv, revoked, inPredecessors: await readPredecessors(kv, writesEntry ? deleted : []) }
   const holds = new Map<Address, Hold>(await readRecoveries(open.hub, plan, actual, options))
-  const fromSamples: string[] = []
   await mapBounded(options.resolved, client.pace, async (resolved) => {
     const { kind, id, path } = resolved.entry
     const address = addressOf(kind, id)
     if (!written.has(address) && !drifted.has(address)) return
     const there = found.get(address) ?? []
     const stored = originalOf(there, path) ?? there.find(({ metadata }) => !isCopy(metadata))
-    const { written: fromSample, ...hold } = await check(open, resolved, stored, known, options)
-    if (written.has(address) && hold.samples.length === 0)
-      fromSamples.push(...fromSample.map(({ field, source }) => `${field} of ${id} (${source})`))
+    const hold = await check(open, resolved, stored, known, options)
     const refusal = written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined
     if (refusal !== undefined || hold.returns.length + hold.samples.length > 0)
       holds.set(address, { ...holds.get(address), ...hold, ...(refusal && { refusal }) })
   })
-  warnOfSamples(open.environment, fromSamples, observer)
   // Warn only about entries that already exist. A new entry has no earlier values of its own that could have been
   // revoked.
   const unchecked = [...revoked.unchecked].filter((address) => found.has(address as Address))
@@ -149,13 +135,6 @@ function knownData({ entry, fields }: ResolvedEntry): SecretData {
   return assembleData(entry.kind, new Map(given))
 }
 
-/** Warns that values come from a sample file. Each item of `fields` describes one field and its source. */
-export function warnOfSamples(environment: string, fields: readonly string[], observer: Observer): void {
-  if (fields.length === 0) return
-  const text = `environment ${environment} gets values from a sample file: ${abridged(fields.toSorted(), 5)}`
-  warn(observer, visible(text), SAMPLE_HINT, 'plan-sample-value')
-}
-
 interface HoldCheckContext {
   readonly kv: KvMount
   readonly revoked: RevokedValues
@@ -168,7 +147,7 @@ async function check(
   stored: ActualEntry | undefined,
   { kv, revoked, inPredecessors }: HoldCheckContext,
   { isPrivate, client, signal }: HoldOptions,
-): Promise<Hold & { readonly written: Hold['samples'] }> {
+): Promise<Hold> {
   const { entry } = resolved
   const { path = entry.path, version = 0, metadata: marks = {} } = stored ?? {}
   const data = stored?.deleted === false ? (await kv.readValue(path, version)).data : undefined
@@ -195,7 +174,7 @@ async function check(
       ...one,
       source: sourceOf(one.field).text,
     })),
-    ...secretsFromSamples({ entry, present, after }, open.target, sourceOf),
+    samples: refusedSamples({ entry, present, after }, open, sourceOf),
   }
 }
 

@@ -23,5 +23,5 @@ export {
   type RevokedRecords,
   RevokedValues,
 } from './revoked.ts'
-export { secretsFromSamples } from './samples.ts'
+export { refusedSamples } from './samples.ts'
 export { fieldAddress, type Fields } from './secrets.ts'

@@ -70,8 +70,6 @@ export interface PlannedEntry {
   readonly source: Entry | undefined
   readonly target: Entry
   readonly due: readonly Version[]
-  /** The values that come from a sample file, such as `.env.example`. */
-  readonly fromSamples?: readonly string[]
   readonly reused?: readonly ReusedField[]
 }
 
@@ -301,7 +299,6 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     target,
     due,
     reused,
-    fromSamples: checked.written.map(({ field, source: file }) => `${field} of ${target.id} (${file})`),
   }
 }
 

@@ -16,7 +16,6 @@ import { VaultError } from '../../vault/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { warnOfWrittenExpiry } from '../../core/reconcile/expiry.ts'
-import { warnOfSamples } from '../../core/reconcile/hold-back.ts'
 import { RevokedValues } from '../../core/replaced/index.ts'
 import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
@@ -155,11 +154,6 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
         'merge the branch that declares the entry before the next apply',
       )
   }
-  warnOfSamples(
-    to.environment,
-    work.flatMap(({ fromSamples = [] }) => fromSamples),
-    to.observer,
-  )
   if (ids.length === 0 && ![...to.entries.values()].some(({ stored }) => isLive(stored)))
     await warnOfPeopleLeftBehind(from, to)
   if (dryRun) return { ...nothing, status: 'planned' }

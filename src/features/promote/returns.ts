@@ -8,7 +8,7 @@ import type { KvValue } from '../../vault/kv-mount.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Hold, RevertedField } from '../../core/plan/index.ts'
-import { checkoutId, readReturns, type RevokedValues, secretsFromSamples } from '../../core/replaced/index.ts'
+import { checkoutId, readReturns, type RevokedValues, refusedSamples } from '../../core/replaced/index.ts'
 import type { Side } from './side.ts'
 import { isFromVault } from './target-values.ts'
 import type { Version } from './versions-to-copy.ts'
@@ -28,8 +28,6 @@ interface VersionCheckContext {
 }
 
 interface Checked extends Hold {
-  /** Values from a sample file, such as `.env.example`, that the promotion is allowed to write. */
-  readonly written: Hold['samples']
   /**
    * The versions to write. If an older version contains a secret that the target has replaced, only the latest version
    * is written. Tasks could otherwise read the replaced secret while the promotion runs.
@@ -60,10 +58,10 @@ export async function checkVersions(due: readonly Version[], checking: VersionCh
       ? { text: from.environment, isSample: false }
       : valueSource(declared, field, to)
   const last = due.at(-1)
-  if (last === undefined) return { returns: [], samples: [], written: [], due }
+  if (last === undefined) return { returns: [], samples: [], due }
   const returns = (await returnsOf(last)).map((one) => ({ ...one, source: sourceOf(one.field).text }))
   const change = { entry: target, present, after: fieldsOf(target, last.data) }
-  const found = { returns, ...secretsFromSamples(change, to.target, sourceOf) }
+  const found = { returns, samples: refusedSamples(change, to, sourceOf) }
   for (const older of due.slice(0, -1)) if ((await returnsOf(older)).length > 0) return { ...found, due: [last] }
   return { ...found, due }
 }
