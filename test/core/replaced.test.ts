@@ -343,6 +343,28 @@ describe('a sample file', () => {
   })
 })
 
+describe('an empty secret', () => {
+  const emptied = (name) => envOf().replace(new RegExp(`^${name}=.*`, 'm'), `${name}=`)
+
+  it.each([
+    ['PASSWORD', 'connection:broker'],
+    ['KEY', 'connection:broker'],
+    ['TOKEN', 'variable:api_token'],
+    ['CODE', 'secret:shop/radio'],
+  ])('in %s replaces no value without --overwrite', async (name, address) => {
+    const hub = (await applied()).put('.env', emptied(name))
+    expect(await apply(hub.folder)).toMatchObject({ isApplied: false, blocked: [{ address }] })
+    expect(await password(hub)).toBe('leaked')
+    expect((await apply(hub.folder, { overwrite: true })).blocked).toEqual([])
+  })
+
+  it('starts an entry only in development', async () => {
+    const hub = await new TwoVaults(PROJECTS).put('.env', emptied('TOKEN')).apply('dev')
+    expect(await hub.versions('dev', 'variables/api_token')).toEqual([{ value: '' }])
+    expect((await apply(hub.folder)).blocked).toMatchObject([{ address: 'variable:api_token' }])
+  })
+})
+
 describe('a promotion', () => {
   const SHARE = { shareSecrets: true }
   const EXTERNAL = '\nprojects: { shop: { variables: { api_token: { external: true } } } }'

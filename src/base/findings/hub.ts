@@ -57,7 +57,7 @@ export const HUB = {
   },
   'hub-empty-value': {
     happened:
-      'warning: the environment variable or file that provides a secret is empty, so Airflow would get an empty string',
+      'warning: the environment variable or file that provides a secret is empty. Without `--overwrite`, it replaces no secret, and creates one only in development',
     fix: 'set the value in the `.env` file or in the referenced file',
   },
   'hub-env-file': {

@@ -1,6 +1,6 @@
 /**
  * Finds the entries that a plan must not write. An entry is skipped if the write would revert to an old value, replace
- * an expired value, exceed the size limit, or take a secret from a sample file.
+ * an expired value, exceed the size limit, leave a secret empty, or take one from a sample file.
  *
  * Other entries may copy values from a skipped entry. The plan is rebuilt so that those stay unchanged too.
  */
@@ -8,6 +8,7 @@ import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { assembleData, fieldsOf, type Hub, isCopy, type ResolvedEntry, valueSource } from '../../hub/index.ts'
+import { isDevelopment } from '../../hub/local-vault.ts'
 import { readSecretVersions, type SecretData, type VaultClient } from '../../vault/index.ts'
 import { hasExpired } from '../../vault/kv2-expiry.ts'
 import { exceededLimit } from '../../vault/size-limits.ts'
@@ -17,6 +18,7 @@ import { type Actual, type ActualEntry, type Address, addressOf, type Hold, isEn
 import { originalOf } from '../plan/placing.ts'
 import {
   checkoutId,
+  emptiedSecrets,
   type Fields,
   readPredecessors,
   readReturns,
@@ -83,7 +85,7 @@ export async function readHolds(
     const there = found.get(address) ?? []
     const stored = originalOf(there, path) ?? there.find(({ metadata }) => !isCopy(metadata))
     const hold = await check(open, resolved, stored, known, options)
-    const refusal = written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined
+    const refusal = hold.refusal ?? (written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined)
     if (refusal !== undefined || hold.returns.length + hold.samples.length > 0)
       holds.set(address, { ...holds.get(address), ...hold, ...(refusal && { refusal }) })
   })
@@ -146,7 +148,7 @@ async function check(
   resolved: ResolvedEntry,
   stored: ActualEntry | undefined,
   { kv, revoked, inPredecessors }: HoldCheckContext,
-  { isPrivate, client, signal }: HoldOptions,
+  { isPrivate, overwrite, client, signal }: HoldOptions,
 ): Promise<Hold> {
   const { entry } = resolved
   const { path = entry.path, version = 0, metadata: marks = {} } = stored ?? {}
@@ -169,12 +171,20 @@ async function check(
     const history = await readSecretVersions(client, open.hub.vault.mount, path, signal)
     returns = returns.filter((one) => history === undefined || !followsBranch(entry, one, history))
   }
+  const samples = refusedSamples({ entry, present, after }, open, sourceOf)
+  const mayStartEmpty = open.target.kind !== 'remote' || isDevelopment(open.environment)
+  const empty = overwrite || resolved.source !== undefined ? [] : emptiedSecrets(entry, { present, after }, mayStartEmpty)
+  const refusal = {
+    text: empty.map((field) => `${field} would be empty, from ${sourceOf(field).text}`).join('; '),
+    hint: 'set the value at its source, or pass --overwrite to store it empty',
+  }
   return {
+    ...(empty.length > 0 && samples.length === 0 && { refusal }),
+    samples,
     returns: (returns.length > 0 ? returns : inPredecessors(entry, after, present)).map((one) => ({
       ...one,
       source: sourceOf(one.field).text,
     })),
-    samples: refusedSamples({ entry, present, after }, open, sourceOf),
   }
 }
 

@@ -23,5 +23,6 @@ export {
   type RevokedRecords,
   RevokedValues,
 } from './revoked.ts'
+export { emptiedSecrets } from './empty.ts'
 export { refusedSamples } from './samples.ts'
 export { fieldAddress, type Fields } from './secrets.ts'
