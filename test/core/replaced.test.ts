@@ -199,14 +199,13 @@ describe('a revoked secret', () => {
     expect([status, stderr]).toEqual([1, expect.stringContaining('[revocation-in-force]')])
   })
 
-  it('is denied at its declared path before it has a value, and apply warns about a new role', async () => {
+  it('is denied at its declared path before it has a value, and apply creates no policy that could read it', async () => {
     const hub = await applied(PROJECTS.replace('shift: night', 'later: { external: true }'))
     await run(hub, 'revoke', 'later')
     expect(await hub.mayRead('airflow', 'airflow/variables/later')).toBe(false)
-    const { warnings } = await apply(edit(hub, 'env_files', 'teams: moving\nenv_files').folder)
-    expect(warnings.map(({ hint }) => hint)).toContain(
-      'run `plenum revoke variable:later` again after applying the plan',
-    )
+    const { blocked, isApplied } = await apply(edit(hub, 'env_files', 'teams: moving\nenv_files').folder)
+    const team = expect.objectContaining({ address: expect.stringMatching(/^policy:.*-team-shop$/) })
+    expect([isApplied, blocked]).toEqual([false, expect.arrayContaining([team])])
   })
 
   it('is detected even if it does not look like a secret', async () => {

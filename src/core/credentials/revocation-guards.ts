@@ -2,7 +2,7 @@
 import { shellQuote } from '../../airflow/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { denialsIn, hasDenial } from '../../hub/index.ts'
-import type { Actual, Plan } from '../plan/index.ts'
+import type { Actual, Blocked, Change, Plan } from '../plan/index.ts'
 import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -11,13 +11,14 @@ export function liftHint(of: string): string {
   return `when the incident is over, run ${plenum(`revoke ${shellQuote(of)} --lift`)}`
 }
 
-/** Drops planned changes to policies that contain deny rules from `plenum revoke`. Warns about each revocation. */
+/** Drops planned changes to policies with deny rules from `plenum revoke`, and blocks those that could bypass them. */
 export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: Observer): Plan {
   const held = new Map<string, string>()
   for (const one of actual) {
     const rules = one.kind === 'policy' ? one.settings['rules'] : undefined
     if (typeof rules === 'string' && hasDenial(rules)) held.set(one.address, rules)
   }
+  const blocked = new Map<string, Blocked>()
   for (const of of new Set([...held.values()].flatMap(denialsIn).map((denial) => denial.of))) {
     warn(
       observer,
@@ -25,27 +26,18 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
       liftHint(of),
       'revocation-in-force',
     )
-    if (mayBypassRevocation(plan, of))
-      warn(
-        observer,
-        `this plan adds a path or a policy that could bypass the revocation of ${of}`,
-        `run ${plenum(`revoke ${shellQuote(of)}`)} again after applying the plan`,
-        'revocation-in-force',
-      )
+    for (const { kind, address } of plan.changes.filter((change) => mayBypass(change, of)))
+      blocked.set(address, { kind, address, text: `this could bypass the revocation of ${of}`, hint: liftHint(of) })
   }
-  return held.size === 0 ? plan : { ...plan, changes: plan.changes.filter(({ address }) => !held.has(address)) }
+  if (held.size === 0) return plan
+  const changes = plan.changes.filter(({ address }) => !held.has(address) && !blocked.has(address))
+  return { ...plan, changes, blocked: [...plan.blocked, ...blocked.values()] }
 }
 
-/**
- * Checks whether the plan could bypass the revocation. A revocation's deny rules cover only the paths and policies that
- * existed at the time of the revocation.
- */
-function mayBypassRevocation({ changes }: Plan, of: string): boolean {
-  const isOfEntry = /^(?:connection|variable):/.test(of)
-  return changes.some(
-    ({ action, kind, address, place }) =>
-      action === 'create' && (kind === 'policy' ? isOfEntry : address === of && place !== undefined),
-  )
+/** A revocation's deny rules cover only the paths and policies that existed at the time. */
+function mayBypass({ action, kind, address, place }: Change, of: string): boolean {
+  if (action !== 'create') return false
+  return kind === 'policy' ? /^(?:connection|variable):/.test(of) : address === of && place !== undefined
 }
 
 /**
