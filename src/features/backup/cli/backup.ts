@@ -208,7 +208,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
   )
   const texts = {
     restored: `restored from ${done.name}${done.before === undefined ? '' : `; the previous data is saved in ${done.before}`}`,
-    unchanged: `nothing to restore: all versions of this entry in backup ${done.name} are already in Vault`,
+    unchanged: `nothing to restore: this entry already has its value from backup ${done.name}`,
     declined: 'nothing was changed',
   }
   for (const text of [texts[done.outcome], ...done.notes]) screen.say(text)
