@@ -43,6 +43,10 @@ export class ProblemsError extends Error {
   }
 }
 
+export function throwIfProblems(problems: readonly Problem[]): void {
+  if (problems.length > 0) throw new ProblemsError(problems)
+}
+
 /** Hints for file system errors, by error code. */
 const SYSTEM_HINTS: ReadonlyMap<string, string> = new Map([
   ['EACCES', "check the path's owner and permissions"],

@@ -11,7 +11,7 @@ import {
 } from '../../vault/index.ts'
 import { type ClusterFolder, clusterPath, describesCluster, readClusterFolder, requireClusterFolder } from './folder.ts'
 import { type Endpoint, endpointOf, isDeclared } from '../runtime/endpoint.ts'
-import { type Problem, ProblemsError, usageError } from '../../base/findings/failure.ts'
+import { type Problem, usageError } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
@@ -169,10 +169,6 @@ export function hasBadCertificate({ error }: NodeState): boolean {
  */
 export function isHalfInitialised({ error }: NodeState): boolean {
   return error?.errors.join().includes('initialized but no seal configuration') === true
-}
-
-export function throwIfProblems(problems: readonly Problem[]): void {
-  if (problems.length > 0) throw new ProblemsError(problems)
 }
 
 /** Returns the problems that prevent these nodes from serving. Pure. */

@@ -8,15 +8,8 @@
  */
 import { type InitialKeys, sealStatus, staticToken } from '../../vault/index.ts'
 import { awaitVoters, submitShares, putIntoService } from '../cluster/index.ts'
-import {
-  findCluster,
-  type FoundCluster,
-  readNodeStates,
-  openNode,
-  problemsOfNodes,
-  throwIfProblems,
-} from '../../core/cluster/nodes.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { findCluster, type FoundCluster, readNodeStates, openNode, problemsOfNodes } from '../../core/cluster/nodes.ts'
+import { CommandError, throwIfProblems } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writeUnfinishedRestore } from '../../core/backups/unfinished-restore.ts'

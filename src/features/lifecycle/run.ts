@@ -3,7 +3,7 @@
  * afterwards.
  */
 import { basename } from 'node:path'
-import { CommandError, ProblemsError, usageError } from '../../base/findings/failure.ts'
+import { CommandError, usageError, throwIfProblems } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import {
   catchSignals,
@@ -66,8 +66,7 @@ export async function runWithAirflow(
   options: RunOptions,
 ): Promise<ProgramExit> {
   const { observer, signal, onReady } = options
-  const replaced = replacedBackends(hub)
-  if (replaced.length > 0) throw new ProblemsError(replaced)
+  throwIfProblems(replacedBackends(hub))
   const project = await teamOf(hub, options)
   const installed = await checkAirflow(hub, command[0] ?? '', signal)
   const held = usesLocalVault(hub) ? await (await import('./hold-server.ts')).holdServer(hub, options) : undefined

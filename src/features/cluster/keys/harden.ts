@@ -15,7 +15,7 @@ import { issueCredentials, issueOne, issuerId } from '../../../core/credentials/
 import { hasLoginFiles } from '../../../core/runtime/stored-logins.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
-import { usageError } from '../../../base/findings/failure.ts'
+import { usageError, throwIfProblems } from '../../../base/findings/failure.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../../core/runtime/steps.ts'
@@ -42,7 +42,6 @@ import {
   type NodesOptions,
   readNodeStates,
   problemsOfNodes,
-  throwIfProblems,
 } from '../../../core/cluster/nodes.ts'
 import { lookupClusterToken, currentTokens } from './root-token.ts'
 import { passwordSession, startPasswordSession } from '../../../core/runtime/new-session.ts'

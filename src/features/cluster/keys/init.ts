@@ -19,7 +19,7 @@ import {
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
-import { CommandError, usageError } from '../../../base/findings/failure.ts'
+import { CommandError, usageError, throwIfProblems } from '../../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { forgetSession } from '../../../core/runtime/saved-session.ts'
 import { checkKeyFolder, type KeyFile, keyFileOf, prepareKeyFolder, writeKeyFile, writeKeySet } from './key-files.ts'
@@ -33,7 +33,6 @@ import {
   type NodeState,
   openNode,
   problemsOfNodes,
-  throwIfProblems,
   watchNodes,
 } from '../../../core/cluster/nodes.ts'
 import { putIntoService } from './unseal.ts'

@@ -8,7 +8,7 @@ import { existsSync, renameSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { isAgeRecipient } from '../../../base/encryption/encrypt.ts'
-import { CommandError, ProblemsError, usageError } from '../../../base/findings/failure.ts'
+import { CommandError, ProblemsError, usageError, throwIfProblems } from '../../../base/findings/failure.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { flush } from '../../../base/system/flush.ts'
 import { requireUnix } from '../../../base/system/platform.ts'
@@ -17,13 +17,7 @@ import { readFingerprint } from '../../../core/backups/snapshot-seal.ts'
 import { changeBackupState } from '../../../core/backups/state.ts'
 import { readText } from '../../../core/cluster/folder.ts'
 import { keyFilesIn, readKeySet, unfinishedRekeys } from '../../../core/cluster/key-folder.ts'
-import {
-  findOwnCluster,
-  openNode,
-  problemsOfNodes,
-  readNodeStates,
-  throwIfProblems,
-} from '../../../core/cluster/nodes.ts'
+import { findOwnCluster, openNode, problemsOfNodes, readNodeStates } from '../../../core/cluster/nodes.ts'
 import { checkKeyShares } from '../../../core/health/key-shares.ts'
 import { KEY_SET, type KeySet } from '../../../core/records/key-set.ts'
 import { changeRecord, readRecord } from '../../../core/records/vault-record.ts'

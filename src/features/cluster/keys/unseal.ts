@@ -5,7 +5,7 @@
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { joinRaft, unseal, type VaultClient, VaultError } from '../../../vault/index.ts'
-import { CommandError } from '../../../base/findings/failure.ts'
+import { CommandError, throwIfProblems } from '../../../base/findings/failure.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
@@ -19,7 +19,6 @@ import {
   type NodeState,
   openNode,
   problemsOfNodes,
-  throwIfProblems,
   watchNodes,
 } from '../../../core/cluster/nodes.ts'
 import { withClient } from '../../../vault/with-client.ts'
