@@ -69,13 +69,11 @@ it('adopts once, fills a clone, and undoes with the current value', async () => 
 })
 
 it.each([
-  ['secrets backend cannot be imported', {}],
-  // This task keeps the provider's class.
-  ['scheduler would not get the same BUOY_TOKEN', { 'dags/other.py': 'run_as_user = "etl"\n' }],
-])('reverts every edit if the %s', async (why, more) => {
+  ['secrets backend cannot be imported', ''],
+  ['scheduler would not get the same BUOY_TOKEN', '--backend provider'],
+])('reverts every edit if the %s', async (why, flags) => {
   const { user, output } = start({
     ...FILES,
-    ...more,
     // No file that Plenum reads shows that this Python cannot load the module.
     'site/sitecustomize.py': 'import sys\nsys.path[:] = [one for one in sys.path if "plenum" not in one]\n',
     'compose.yaml': FILES['compose.yaml'].replace('volumes: [', '  PYTHONPATH: /site\n    volumes: [./site:/site, '),
@@ -85,7 +83,7 @@ it.each([
     code: 1,
     stderr: expect.stringMatching(`Not adopted:\n.*${why}[^]*0 of 2 secrets [^]*0 of 1 local`),
   }
-  await expect(user.run('plenum adopt --yes')).rejects.toMatchObject(failed)
+  await expect(user.run(`plenum adopt --yes ${flags}`)).rejects.toMatchObject(failed)
   expect(await output('git status --porcelain; docker compose ps -aq; cat .env keys/gcp.json')).toBe(
     FILES['.env'] + FILES['keys/gcp.json'],
   )
