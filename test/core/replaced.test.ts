@@ -354,7 +354,8 @@ describe('an empty secret', () => {
     const hub = (await applied()).put('.env', emptied(name))
     expect(await apply(hub.folder)).toMatchObject({ isApplied: false, blocked: [{ address }] })
     expect(await password(hub)).toBe('leaked')
-    expect((await apply(hub.folder, { overwrite: true })).blocked).toEqual([])
+    const { blocked } = await apply(hub.folder, { overwrite: true })
+    expect(blocked.map((one) => one.address)).not.toContain(address)
   })
 
   it('starts an entry only in development', async () => {

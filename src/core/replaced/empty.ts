@@ -1,8 +1,8 @@
 /** Finds the secrets that a write would leave empty, as when a pipeline lacks one and sets its variable to "". Pure. */
 import { isSecretName } from '../../airflow/detect/index.ts'
 import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
-import type { Fields, Write } from './returns.ts'
-import { isSecretValue } from './secrets.ts'
+import type { Write } from './returns.ts'
+import { type Fields, isSecretValue } from './secrets.ts'
 
 /** A new entry may have an empty secret if `mayStartEmpty`, because a local database often has no password. */
 export function emptiedSecrets(

@@ -81,8 +81,10 @@ async function restore(session: Session, fetched: Fetched, id: string, options: 
     for (const { data } of saved.slice(-1)) await requireUnrevoked(kv, seen, data)
     return withoutRevokedVersions(kv, seen, saved)
   })
+  // An interrupted restore has left the start of the backup's history, and writes the rest.
+  const isHalfWritten = present.every(({ digest }, at) => digest === allowed[at]?.digest)
   const wanted = isLive(entry.stored)
-    ? versionsToWrite(allowed.slice(-1), present)
+    ? versionsToWrite(isHalfWritten ? allowed : allowed.slice(-1), present)
     : versionsToWrite(allowed, [...present, { digest: undefined }])
   const plan = () => planEntryRestore(session, fetched.backup, { restored: old, inBackup }, options)
   const begin = async () => beginEntryRestore(session, await plan())

@@ -66,7 +66,7 @@ async function laptop() {
   return { ...backups, place, hub, inVault, alerts }
 }
 
-it('restores one entry from a week ago with its history, and changes nothing else', async () => {
+it('gives a live entry its value from a week ago but no older one, and changes nothing else', async () => {
   const { hub, how, inVault } = await laptop()
   await inVault((client) => deleteSecretVersion(client, 'secret', REPORT, 2))
   await takeBackup(hub, how)
@@ -80,7 +80,7 @@ it('restores one entry from a week ago with its history, and changes nothing els
   expect(await inVault((client) => allBut(client, ''))).toEqual(all)
   expect((await restoreBackup(hub, asked)).notes[0]).toContain('skipped version 2, which is marked as deleted')
   expect((await restoreBackup(hub, asked)).outcome).toBe('unchanged')
-  expect(await inVault((client) => valuesOf(client, REPORT))).toEqual([5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 1, 3, 4])
+  expect(await inVault((client) => valuesOf(client, REPORT))).toEqual([5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 4])
   expect(await inVault((client) => allBut(client, REPORT))).toEqual(others)
   await expect(restoreBackup(hub, { ...asked, entry: 'absent' })).rejects.toMatchObject({ code: 'backup-lacks-entry' })
 })
