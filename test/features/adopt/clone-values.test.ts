@@ -134,7 +134,7 @@ it('takes differing values only when confirmed, and never a replaced one or over
   expect(await clone.show(...names)).toEqual(taken)
 
   clone.write('given', REAL)
-  expect((await clone.take(async () => true)).match(/replaced or revoked/g)).toHaveLength(2)
+  expect((await clone.take(async () => true)).match(/was replaced in this Vault/g)).toHaveLength(2)
   expect(await clone.show(...names)).toEqual(taken)
 
   clone.write('given', 'PIT_TOKEN=kanary-third\n')
@@ -143,14 +143,15 @@ it('takes differing values only when confirmed, and never a replaced one or over
   expect(await clone.show('PIT_TOKEN')).toEqual(['kanary-own'])
 })
 
-it('keeps its values, and warns, if the environment of --from cannot be read', async () => {
+it('keeps its values, and fails, if the environment of --from cannot be read', async () => {
   const clone = await cloneOf(compose('env_file: .env'), REAL)
   clone.write('given', REAL)
   await clone.up('--from given')
   const text = readFileSync(join(clone.cwd, 'plenum.yaml'), 'utf8')
   const staging = '  staging: { vault: { address: "http://127.0.0.1:1" } }\n'
   clone.write('plenum.yaml', text.replace('environments:\n', `$&${staging}`))
-  expect(await clone.up('--from staging')).toMatchObject({ status: 0, stderr: expect.stringContaining('not compared') })
+  expect(await clone.up('--from staging')).toMatchObject({ status: 1 })
+  expect(await clone.show('PIT_TOKEN')).toEqual(['kanary-pit-4711'])
 })
 
 it('lacks a placeholder until a source has the value, and takes a variable that is empty in the file of --from', async () => {

@@ -168,7 +168,9 @@ it('sync writes its rows and their copies to the team folders', async () => {
     await hub.apply()
     await save('first')
     for (const teams of ['moving', 'apart', 'moving', 'apart']) {
-      hub.declare(`  trading: { variables: { region: { external: true, shared: true } } }\nteams: ${teams}\n`)
+      hub.declare(
+        `  trading: { variables: { region: { external: true, shared: true } } }\n  idle: {}\nteams: ${teams}\n`,
+      )
       await hub.apply()
       await save(teams)
       expect([await read('trading/trading_limit'), await read('shared/region')]).toEqual([teams, teams])

@@ -3,7 +3,7 @@ import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import type { Project } from '../project/project.ts'
-import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
+import type { OperationOptions } from '../../../core/runtime/observer.ts'
 import { type EnvFile, envFilesOf } from './clone-files.ts'
 import { listedSecret } from './clone-listed.ts'
 import { findValues, ownsFiles, ownVariables, suppliedVariables } from './find-values.ts'
@@ -20,8 +20,6 @@ import {
   type Variables,
 } from './model/given-values.ts'
 import { lackingVariables } from './model/listed-values.ts'
-import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
-import { VaultError } from '../../../vault/index.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 /** What `--from` names: another environment, another checkout, or a file. */
@@ -111,25 +109,17 @@ export async function findDiffering(clone: Clone): Promise<Differing[]> {
   if (source.checkout?.run.home === hub.run.home) return []
   const held = clone.held.filter((one) => !awaitsValue(one))
   const given = sourcesOf(clone, isUnused).filter(({ isGiven }) => isGiven)
-  const theirs = source.file ? valuesIn(clone, held, given) : await readForComparison(clone, held)
+  const theirs = source.file
+    ? valuesIn(clone, held, given)
+    : await readOtherVault(
+        clone,
+        held.map(({ entry }) => ({ entry })),
+      )
   const byAddress = new Map(theirs.map((one) => [addressOf(one.entry), one]))
   return held.flatMap((ours) => {
     const other = byAddress.get(addressOf(ours.entry))
     return (other && differenceFrom(hub.hub, ours, other)) ?? []
   })
-}
-
-/** A clone that has all its values works without the other Vault. */
-async function readForComparison(clone: Clone, held: readonly Held[]): Promise<Found[]> {
-  const wanted = held.map(({ entry }) => ({ entry }))
-  try {
-    return await readOtherVault(clone, wanted)
-  } catch (error) {
-    if (clone.signal.aborted || !(error instanceof CommandError || error instanceof VaultError)) throw error
-    const [problem] = describeFailure(error).problems
-    warn(clone.observer, `this clone's values were not compared: ${problem?.message}`, problem?.hint)
-    return []
-  }
 }
 
 /** Returns the addresses of the entries that have another value in the shell or an env file. */
