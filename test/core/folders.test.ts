@@ -105,6 +105,15 @@ describe('a second hub', () => {
     expect(await checkout(first.mount, { folders }).result('plan')).toBe('folders-taken')
   })
 
+  it('is set up with the prefix that the refusal suggests', async () => {
+    const first = checkout()
+    expect(await first.result('apply --yes')).toBe('ok')
+    const [more] = /prefix: \w+/.exec((await checkout(first.mount).run('plan')).stderr)
+    const served = await first.served()
+    expect(await checkout(first.mount, { more }).result('apply --yes')).toBe('ok')
+    expect(await first.served()).toEqual(served)
+  })
+
   it('may have folders that only start alike, a prefix, or another mount', async () => {
     const folders = 'connections: airflow/connections2, variables: airflow/var, projects: projects-b'
     expect(await checkout(first.mount, { folders }).result('plan')).toBe('ok')

@@ -10,7 +10,7 @@ export const ENVIRONMENTS = {
   },
   'folders-taken': {
     happened: "the hub's folders overlap with those of another hub in the same Vault, so no entry was read or changed",
-    fix: 'set `vault.connections`, `vault.variables` and `vault.projects` in plenum.yaml to [folders of its own](../operate/existing-vault.md#share-vault-between-hubs). After renaming a hub, run `plenum apply --renamed-from OLD --overwrite`',
+    fix: 'give the environment [a `prefix` of its own](../operate/existing-vault.md#share-vault-between-hubs). After renaming a hub, run `plenum apply --renamed-from OLD --overwrite`',
   },
   'environment-not-applied': {
     happened: 'the hub was never applied to this Vault, so its entries may belong to another Airflow',

@@ -113,14 +113,15 @@ function overlap(a: string, b: string): boolean {
 
 function taken(session: Session, folder: string, other: string): CommandError {
   const name = declaredName(session.hub)
-  const folders = ['connections', 'variables', 'projects'].map((key) => `${key}: hubs/${name}/${key}`)
+  // Unlike the top-level `vault`, a prefix leaves the other environments' entries where they are.
+  const prefix = [name, session.hub.prefix ?? []].flat().join('_').replaceAll(/\W/g, '_')
   const first = existsSync(session.hub.file) ? '' : `run ${plenum('init')}, then `
   const rename = plenum(`apply --renamed-from ${visible(other)} --overwrite`, session.environment)
   return new CommandError(
     'folders-taken',
     `${folder} overlaps with the folders of hub ${visible(other)} in the Vault at ${session.endpoint.address}`,
     {
-      hint: `${first}choose other folders in plenum.yaml, for example  vault: { ${folders.join(', ')} }\nif you renamed that hub to ${name}, run ${rename}`,
+      hint: `${first}give this hub its own folders: set  prefix: ${prefix}  under environments.${session.environment}.vault in plenum.yaml\nif you renamed that hub to ${name}, run ${rename}`,
     },
   )
 }
