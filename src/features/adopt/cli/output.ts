@@ -82,11 +82,13 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
       commands: [],
     })
   if (shown.length > 0) screen.say(`${adopted ? '' : '\nNotes:\n'}${list(shown, () => '-')}`)
+  if (!adopted) {
+    const predicted = adoption.wouldStop ? 'nothing would change before these steps' : 'these steps would remain'
+    const title = status === 'planned' ? `Without --dry-run, ${predicted}:` : bad('Not adopted:')
+    screen.sayAlways(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)
+  }
+  // Last, because a remaining step may save something that a new container would lose.
   if (next.length > 0 && !left.some(({ kind }) => kind === 'wiring' || kind === 'proof')) screen.say(`\n${start}`)
-  if (adopted) return
-  const predicted = adoption.wouldStop ? 'nothing would change before these steps' : 'these steps would remain'
-  const title = status === 'planned' ? `Without --dry-run, ${predicted}:` : bad('Not adopted:')
-  screen.sayAlways(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)
 }
 
 function headline({ status, unmovable }: Adoption, good: (text: string) => string): string {
