@@ -66,7 +66,8 @@ async function writeDue(
   const seen = kvState(target.path, target.stored)
   const inSource = kvState(target.path, source?.stored)
   const inherited = inheritedSettings(seen, inSource)
-  const origins = due.map(({ version }) => originOf(inSource, version))
+  // A version with a value that was entered for the target is this user's.
+  const origins = due.map(({ version }) => (step.entered?.length ? undefined : originOf(inSource, version)))
   if (inherited.settings === undefined) {
     if (first === undefined) return seen
     const isOneWrite = due.length === 1 && (target.copies ?? []).length === 0 && step.entered === undefined

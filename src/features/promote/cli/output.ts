@@ -53,7 +53,10 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     entered = [],
     returns = [],
   } = step
-  if (action === 'mark') return { text: 'value is up to date; only metadata will be written', note: '', hint: '' }
+  if (action === 'mark') {
+    const state = kept.length === 0 ? 'value is up to date' : `keeps its own ${visible(kept.join(', '))}`
+    return { text: `${state}; only metadata will be written`, note: '', hint: '' }
+  }
   if (reason !== null && returns.length > 0) return { text: visible(reason), note: '', hint: revertsHint(returns) }
   if (reason !== null) {
     const scope = kept.length === 0 ? '' : ` (including ${visible(kept.join(', '))}, if you name the entry)`
