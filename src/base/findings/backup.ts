@@ -53,6 +53,10 @@ export const BACKUP = {
     happened: 'a snapshot or its encrypted file is missing, truncated or modified. Nothing was restored',
     hint: (): string => `run ${plenum('backup list')} and choose an intact backup, or use another copy`,
   },
+  'backup-no-raft': {
+    happened: "Vault's storage is not raft, so Plenum cannot take a snapshot of it",
+    fix: "back up that storage with its own tools, or copy the hub's entries to another Vault with `plenum promote --exact`",
+  },
   'backup-misdated': {
     happened:
       "warning: a backup's timestamp is in the future or does not match the order of the backups, so a system clock was wrong",

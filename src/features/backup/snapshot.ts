@@ -15,6 +15,7 @@ import { readSealKey } from '../../core/runtime/service/login.ts'
 import { withVaultAsIs } from './running-vault.ts'
 import { serviceKeyFile } from './service-key.ts'
 import { isCompleteSnapshot } from '../../core/backups/archive.ts'
+import { VaultError } from '../../vault/errors.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
 
@@ -58,6 +59,9 @@ export async function takeSnapshot(session: Session): Promise<{ snapshot: Buffer
     const snapshot = await saveSnapshot(client, signal)
     if (await isCompleteSnapshot(snapshot)) return { snapshot, login }
     throw new BackupError('backup-damaged', `${endpoint.address} sent a truncated snapshot; nothing was stored`)
+  } catch (error) {
+    if (!(error instanceof VaultError && error.code === 'vault-not-found')) throw error
+    throw new BackupError('backup-no-raft', `${endpoint.address} takes no snapshots, because it has no raft storage`)
   } finally {
     if (login !== undefined) await destroyLogin(session, backupRole(hub), login.accessor)
   }
