@@ -106,8 +106,7 @@ describe('a second hub', () => {
   })
 
   it('is set up with the prefix that the refusal suggests', async () => {
-    const first = checkout()
-    expect(await first.result('apply --yes')).toBe('ok')
+    const first = await firstHub()
     const [more] = /prefix: \w+/.exec((await checkout(first.mount).run('plan')).stderr)
     const served = await first.served()
     expect(await checkout(first.mount, { more }).result('apply --yes')).toBe('ok')

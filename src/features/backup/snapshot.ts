@@ -15,7 +15,6 @@ import { readSealKey } from '../../core/runtime/service/login.ts'
 import { withVaultAsIs } from './running-vault.ts'
 import { serviceKeyFile } from './service-key.ts'
 import { isCompleteSnapshot } from '../../core/backups/archive.ts'
-import { VaultError } from '../../vault/errors.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { backupRole, SCRATCH_CIDR } from '../../core/backups/policy.ts'
 
