@@ -2,6 +2,7 @@
  * Reads the entry at one Vault path, so that the plan can compare it with plenum.yaml. Only fingerprints (keyed hashes)
  * of the values are kept.
  */
+import { withoutEmptyFields } from '../../airflow/stored.ts'
 import {
   flattenData,
   foldersOfProject,
@@ -168,7 +169,10 @@ export class EntryReader {
   #fingerprints({ kind, external, fields }: DesiredEntry, data: SecretData): Map<string, Fingerprint> {
     if (external) return new Map()
     const taken = [...fields].filter(([, field]) => field.kind === 'same').map(([name]) => name)
-    const found = foldFields(flattenData(kind, data), taken)
+    const filled = flattenData(kind, kind === 'connection' ? data.map(withoutEmptyFields) : data)
+    // plenum.yaml cannot declare an empty field, such as a URI's schema, so leaving one out is no difference.
+    const compared = [...flattenData(kind, data)].filter(([name]) => filled.has(name) || fields.has(name))
+    const found = foldFields(new Map(compared), taken)
     return new Map([...found].map(([name, value]) => [name, fingerprint(value, this.#options.key)]))
   }
 }

@@ -42,7 +42,7 @@ it('logs an error with its location, hint and rule, and the command still fails'
 })
 
 it('logs warnings, even with -q', async () => {
-  expect((await plan('project_trading/desk: east')).log).toMatchObject({
+  expect((await plan('project_trading_desk: east\n  idle: {}')).log).toMatchObject({
     runs: [{ results: [{ level: 'warning' }] }],
   })
 })
