@@ -18,9 +18,9 @@ import { airflowInService, composeServices, NO_COMPOSE } from './compose.helper.
 
 useProjects()
 
-async function adoptAndStart(files: Readonly<Record<string, string>>): Promise<string> {
+async function adoptAndStart(files: Readonly<Record<string, string>>, backend?: string): Promise<string> {
   const folder = project(files)
-  expect((await adopt(folder, { ...YES, listen: `127.0.0.1:${await freePort()}` })).adopted).toBe(true)
+  expect((await adopt(folder, { ...YES, backend, listen: `127.0.0.1:${await freePort()}` })).adopted).toBe(true)
   const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
   onTestFinished(() => started.close())
   return folder
@@ -28,7 +28,7 @@ async function adoptAndStart(files: Readonly<Record<string, string>>): Promise<s
 
 it("supports an Astro project, whose services run as the image's user", async ({ skip }) => {
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
-  const folder = await adoptAndStart(ASTRO)
+  const folder = await adoptAndStart(ASTRO, 'plenum')
   const service = { image: 'tides', user: 'astro', env_file: '.env', volumes: ['./dags:/usr/local/airflow/dags'] }
   const names = ['scheduler', 'dag-processor', 'api-server', 'triggerer']
   writeFileSync(
@@ -47,7 +47,7 @@ it("supports an Astro project, whose services run as the image's user", async ({
 it('passes credentials in the environment to Airflow older than 2.6.2', async ({ skip }) => {
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
   const compose = await composeServices(
-    await adoptAndStart({ ...SMALL, 'compose.yaml': SMALL['compose.yaml'].replace('3.4.1', '2.4.2') }),
+    await adoptAndStart({ ...SMALL, 'compose.yaml': SMALL['compose.yaml'].replace('3.4.1', '2.4.2') }, 'provider'),
   )
   expect(Object.keys(compose.services['scheduler']?.environment ?? {}).toSorted()).toEqual([
     'AIRFLOW__SECRETS__BACKEND',
@@ -111,7 +111,7 @@ it('does not write a local path into a tracked airflow.cfg that an earlier relea
     'airflow.cfg': `[secrets]\nbackend_kwargs_cmd = cat /old/.plenum/credentials/dev/airflow/backend_kwargs.json\n`,
   })
   commit(folder)
-  await adopt(folder, YES)
+  await adopt(folder, { ...YES, backend: 'provider' })
   expect(filesOf(folder)['airflow.cfg']).not.toContain(folder)
   const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
   onTestFinished(() => started.close())
