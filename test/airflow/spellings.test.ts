@@ -45,7 +45,8 @@ it.each(AIRFLOW_LINES)('Airflow %s finds every spelling that its DAGs use', asyn
     expect(await backend.ask('variable', 'TIDE_TABLE')).toEqual({ str: 'north' })
     expect(await backend.ask('variable', 'tide_table')).toEqual({ str: 'north' })
     expect(await backend.ask('connection', 'PILOT_DB')).toMatchObject({ host: { str: 'db.example.com' } })
-    expect(await backend.ask('connection', 'pilot_db')).toBeNull()
+    expect(await backend.ask('connection', 'pilot_db')).toMatchObject({ host: { str: 'db.example.com' } })
+    expect(await backend.ask('connection', 'pilotdb')).toBeNull()
   } finally {
     await backend.stop()
   }
