@@ -69,7 +69,7 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
         ...capped(commands, all).map((command) => `       ${command}`),
       ]),
     )
-  const start = `To start Airflow, run these commands in the project's folder:\n${visibleLines(next.map((line) => `  ${line}`))}`
+  const start = `To start Airflow${adopted ? '' : ' after those steps'}, run these commands in the project's folder:\n${visibleLines(next.map((line) => `  ${line}`))}`
   if (adopted) screen.say(`\n${bold(headline(adoption, good))}`)
   const fits =
     all || status === 'planned' || notes.flatMap(({ text, commands }) => [text, ...commands]).length <= MAX_NOTE_LINES
