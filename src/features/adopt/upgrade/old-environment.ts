@@ -65,6 +65,7 @@ export async function findOldEnvironment(
       commandLine(`login --admin --password-file ${shellQuote(join(dir, 'openbao/admin.password'))}`, OLD_ENVIRONMENT),
       `plenum promote --from ${hub.environment} --to ${OLD_ENVIRONMENT} --share-secrets --yes`,
       commandLine('up --yes', OLD_ENVIRONMENT),
+      commandLine('credentials renew airflow', OLD_ENVIRONMENT),
     ],
   }
 }
