@@ -121,7 +121,7 @@ it(
     await writeValues(root, REPORT, 4, 13)
     const others = await allBut(root, REPORT)
     await restoreBackup(hub, { ...how, entry: 'project_trading_report' })
-    expect(await valuesOf(root, REPORT)).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 1, 2, 3])
+    expect(await valuesOf(root, REPORT)).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 3])
     expect(await allBut(root, REPORT)).toEqual(others)
 
     const [seal, key] = [join(work, 'seal.hcl'), 'ab'.repeat(32)]

@@ -29,6 +29,7 @@ export interface Backups {
 export async function backupsOf({ hub, home }: Place): Promise<Backups> {
   vi.stubEnv('HOME', home)
     .stubEnv('XDG_CONFIG_HOME', join(home, 'config'))
+    .stubEnv('XDG_DATA_HOME', undefined)
     .stubEnv('VAULT_ADDR', undefined)
     .stubEnv('VAULT_TOKEN', undefined)
   const [identity, key] = [join(home, 'backup.key'), await generateIdentity()]

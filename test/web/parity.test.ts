@@ -222,7 +222,7 @@ describe('in a local web UI, with `teams: apart`', () => {
     expect([await hub.read('connections/analytics/gcp'), await hub.read('variables/analytics/cert')]).toEqual([
       404, 404,
     ])
-    expect(await hub.read('connections/analytics/typo')).toEqual({ conn_type: 'postgress', host: 'db' })
+    expect(await hub.read('connections/analytics/typo')).toEqual({ conn_type: 'postgress', host: 'db', schema: '' })
   })
 
   it('edits plenum.yaml only for an entry that the token may write, and deletes no value', async () => {
@@ -386,6 +386,7 @@ describe('environment variables', () => {
     expect(await hub.read('connections/trading/orders')).toEqual({
       conn_type: 'postgres',
       host: 'new',
+      schema: '',
       extra: { sslmode: 'require', role: 'etl' },
     })
 
