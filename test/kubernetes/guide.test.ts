@@ -313,7 +313,7 @@ describe('docs/operate/kubernetes.md', { concurrent: false }, () => {
     skip(missing !== undefined, missing)
     await shell('printf high | plenum set TIDE -e prod --yes')
     expect(await shell(`! ${REMOVE_OLD}`)).toMatch(
-      /Not adopted:\n +1. Every team's workers receive berth .*\n.*\n\n2 of 4 secrets [^]*\n1 of 2 local/,
+      /Not adopted:\n +1. Every team's workers receive berth .*\n.*\n\nTo start Airflow after[^]*\n2 of 4 secrets [^]*\n1 of 2 local/,
     )
     const values = parse(read('deploy/values.yaml'))
     expect(values.env.map(({ name }) => name)).toEqual(['TILL_API_KEY'])
