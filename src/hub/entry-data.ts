@@ -10,7 +10,7 @@
  * normalization, so that it can be compared.
  */
 import { isJsonObject } from '../airflow/connection.ts'
-import { storedFields } from '../airflow/stored.ts'
+import { storedFields, withoutEmptyFields } from '../airflow/stored.ts'
 import { exactNumberText, type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
@@ -74,4 +74,16 @@ function insertAtPath(tree: Tree, [key = '', ...rest]: readonly string[], value:
 
 function treeToMapping(tree: Tree): Mapping {
   return Object.fromEntries([...tree].map(([key, value]) => [key, value instanceof Map ? treeToMapping(value) : value]))
+}
+
+/** Omits the empty fields that are not declared. plenum.yaml cannot declare one, such as a URI's schema. */
+export function comparedFields(
+  kind: Kind,
+  data: Sensitive<Record<string, Json>>,
+  declared: ReadonlyMap<string, unknown>,
+): ReadonlyMap<string, Sensitive<Json>> {
+  const all = flattenData(kind, data)
+  if (kind !== 'connection') return all
+  const filled = flattenData(kind, data.map(withoutEmptyFields))
+  return new Map([...all].filter(([name]) => filled.has(name) || declared.has(name)))
 }

@@ -2,9 +2,8 @@
  * Reads the entry at one Vault path, so that the plan can compare it with plenum.yaml. Only fingerprints (keyed hashes)
  * of the values are kept.
  */
-import { withoutEmptyFields } from '../../airflow/stored.ts'
 import {
-  flattenData,
+  comparedFields,
   foldersOfProject,
   type Hub,
   isImportedOrSynced,
@@ -169,10 +168,7 @@ export class EntryReader {
   #fingerprints({ kind, external, fields }: DesiredEntry, data: SecretData): Map<string, Fingerprint> {
     if (external) return new Map()
     const taken = [...fields].filter(([, field]) => field.kind === 'same').map(([name]) => name)
-    const filled = flattenData(kind, kind === 'connection' ? data.map(withoutEmptyFields) : data)
-    // plenum.yaml cannot declare an empty field, such as a URI's schema, so leaving one out is no difference.
-    const compared = [...flattenData(kind, data)].filter(([name]) => filled.has(name) || fields.has(name))
-    const found = foldFields(new Map(compared), taken)
+    const found = foldFields(comparedFields(kind, data, fields), taken)
     return new Map([...found].map(([name, value]) => [name, fingerprint(value, this.#options.key)]))
   }
 }

@@ -85,7 +85,8 @@ export async function readHolds(
     const there = found.get(address) ?? []
     const stored = originalOf(there, path) ?? there.find(({ metadata }) => !isCopy(metadata))
     const hold = await check(open, resolved, stored, known, options)
-    const refusal = hold.refusal ?? (written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined)
+    const refusal =
+      hold.refusal ?? (written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined)
     if (refusal !== undefined || hold.returns.length + hold.samples.length > 0)
       holds.set(address, { ...holds.get(address), ...hold, ...(refusal && { refusal }) })
   })
@@ -173,7 +174,8 @@ async function check(
   }
   const samples = refusedSamples({ entry, present, after }, open, sourceOf)
   const mayStartEmpty = open.target.kind !== 'remote' || isDevelopment(open.environment)
-  const empty = overwrite || resolved.source !== undefined ? [] : emptiedSecrets(entry, { present, after }, mayStartEmpty)
+  const empty =
+    overwrite || resolved.source !== undefined ? [] : emptiedSecrets(entry, { present, after }, mayStartEmpty)
   const refusal = {
     text: empty.map((field) => `${field} would be empty, from ${sourceOf(field).text}`).join('; '),
     hint: 'set the value at its source, or pass --overwrite to store it empty',
