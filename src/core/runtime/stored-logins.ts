@@ -26,6 +26,8 @@ export function storesLogin(open: OpenHub, role: Role, requested: readonly Role[
   const name = shortRoleName(role)
   if (requested.some((one) => shortRoleName(one) === name)) return true
   if (hasLoginFiles(run.credentials(environment, name))) return true
+  // A joined host gets its logins from its timer, outside the checkout.
+  if (open.served?.host?.environment === environment) return false
   const { purpose } = role
   // The page's login is delivered in the folder of the API server's role.
   if (purpose.kind === 'page') return storesLogin(open, { purpose: centralReader(hub) }, requested)
