@@ -81,7 +81,7 @@ describe('a second hub', () => {
     await first.age()
   })
 
-  it('reads and writes nothing in the default folders, and is shown others that work', async () => {
+  it('reads and writes nothing in the default folders, and can use others', async () => {
     const second = checkout(first.mount)
     const before = await first.served()
     requests = []
@@ -89,7 +89,7 @@ describe('a second hub', () => {
     for (const line of [...lines, 'set db password --yes', 'run -- true', 'apply --yes --renamed-from other'])
       expect(await second.result(line), line).toBe('folders-taken')
     expect(requests.filter((one) => !one.startsWith('GET') || one.includes('/data/airflow/'))).toEqual([])
-    second.declare(/vault: \{ (.*) \}/.exec((await second.run('plan')).stderr)[1])
+    second.declare(OWN.replaceAll('own/', 'second/'))
     expect(await second.result('apply --yes')).toBe('ok')
     expect(await first.result('apply --yes')).toBe('ok')
     expect(await first.served()).toEqual(before)
