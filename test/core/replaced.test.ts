@@ -358,6 +358,14 @@ describe('an empty secret', () => {
     expect(blocked.map((one) => one.address)).not.toContain(address)
   })
 
+  it('in a URI replaces no password', async () => {
+    const uri = (password) => `URI=postgres://app:${password}@db/sales`
+    const hub = new TwoVaults('\nprojects: { shop: { connections: { broker: { uri: { env: URI } } } } }')
+    await hub.put('.env', uri(`${CANARY}-first`)).apply('prod')
+    expect((await apply(hub.put('.env', uri('')).folder)).blocked).toMatchObject([{ address: 'connection:broker' }])
+    expect(await password(hub)).toBe('first')
+  })
+
   it('starts an entry only in development', async () => {
     const hub = await new TwoVaults(PROJECTS).put('.env', emptied('TOKEN')).apply('dev')
     expect(await hub.versions('dev', 'variables/api_token')).toEqual([{ value: '' }])

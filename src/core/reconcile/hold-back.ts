@@ -7,7 +7,15 @@
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
-import { assembleData, fieldsOf, type Hub, isCopy, type ResolvedEntry, valueSource } from '../../hub/index.ts'
+import {
+  assembleData,
+  fieldsOf,
+  type Hub,
+  isCopy,
+  type ResolvedEntry,
+  type ValueSource,
+  valueSource,
+} from '../../hub/index.ts'
 import { isDevelopment } from '../../hub/local-vault.ts'
 import { readSecretVersions, type SecretData, type VaultClient } from '../../vault/index.ts'
 import { hasExpired } from '../../vault/kv2-expiry.ts'
@@ -88,7 +96,7 @@ export async function readHolds(
     const refusal =
       hold.refusal ?? (written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined)
     if (refusal !== undefined || hold.returns.length + hold.samples.length > 0)
-      holds.set(address, { ...holds.get(address), ...hold, ...(refusal && { refusal }) })
+      holds.set(address, { ...holds.get(address), ...hold, refusal: refusal ?? holds.get(address)?.refusal })
   })
   // Warn only about entries that already exist. A new entry has no earlier values of its own that could have been
   // revoked.
@@ -176,17 +184,21 @@ async function check(
   const mayStartEmpty = open.target.kind !== 'remote' || isDevelopment(open.environment)
   const empty =
     overwrite || resolved.source !== undefined ? [] : emptiedSecrets(entry, { present, after }, mayStartEmpty)
-  const refusal = {
-    text: empty.map((field) => `${field} would be empty, from ${sourceOf(field).text}`).join('; '),
-    hint: 'set the value at its source, or pass --overwrite to store it empty',
-  }
   return {
-    ...(empty.length > 0 && samples.length === 0 && { refusal }),
+    refusal: samples.length > 0 ? undefined : refusalOfEmpty(empty, sourceOf),
     samples,
     returns: (returns.length > 0 ? returns : inPredecessors(entry, after, present)).map((one) => ({
       ...one,
       source: sourceOf(one.field).text,
     })),
+  }
+}
+
+function refusalOfEmpty(fields: readonly string[], sourceOf: (field: string) => ValueSource): Hold['refusal'] {
+  if (fields.length === 0) return undefined
+  return {
+    text: fields.map((field) => `${field} would be empty, from ${sourceOf(field).text}`).join('; '),
+    hint: 'set the value at its source, or pass --overwrite to store it empty',
   }
 }
 

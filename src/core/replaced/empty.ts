@@ -1,5 +1,6 @@
 /** Finds the secrets that a write would leave empty, as when a pipeline lacks one and sets its variable to "". Pure. */
 import { isSecretName } from '../../airflow/detect/index.ts'
+import { URI_FIELD } from '../../hub/connection-uri.ts'
 import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
 import type { Write } from './returns.ts'
 import { type Fields, isSecretValue } from './secrets.ts'
@@ -11,13 +12,15 @@ export function emptiedSecrets(
   mayStartEmpty: boolean,
 ): string[] {
   const isEmpty = (fields: Fields, field: string): boolean => (fields.get(field)?.reveal() ?? '') === ''
-  const isNeeded = (field: string): boolean =>
+  const hasSecretName = (field: string): boolean =>
+    (entry.kind === 'variable' ? [entry.id] : splitFieldPath(field)).some(isSecretName)
+  const needed =
     present === undefined
-      ? !mayStartEmpty && (entry.kind === 'variable' ? [entry.id] : splitFieldPath(field)).some(isSecretName)
-      : !isEmpty(present, field) && isSecretValue(entry, present, field)
-  // A `uri`, or a file that holds a whole `extra`, is stored under other names.
-  const isStoredAsIs = (field: string): boolean => entry.kind !== 'connection' || !['uri', 'extra'].includes(field)
-  return [...entry.fields].flatMap(([field, { kind }]) =>
-    (kind === 'env' || kind === 'file') && isStoredAsIs(field) && isEmpty(after, field) && isNeeded(field) ? field : [],
-  )
+      ? [...entry.fields.keys()].filter((field) => !mayStartEmpty && hasSecretName(field))
+      : [...present.keys()].filter((field) => !isEmpty(present, field) && isSecretValue(entry, present, field))
+  const uri = entry.kind === 'connection' ? entry.fields.get(URI_FIELD) : undefined
+  return needed.filter((field) => {
+    const source = (entry.fields.get(field) ?? uri)?.kind
+    return (source === 'env' || source === 'file') && isEmpty(after, field)
+  })
 }
