@@ -2,7 +2,6 @@
  * Restores one entry and its history from a backup, as new versions in the running Vault.
  *
  * Invariants:
- * - A live entry gets only the newest version, because its tasks would briefly read an older one.
  * - `max_versions` is raised first, so no current version is evicted.
  * - Each write uses check-and-set against the previous version.
  * - An existing entry keeps its custom metadata, so apply, import and sync treat the restored value as a manual edit
@@ -81,11 +80,7 @@ async function restore(session: Session, fetched: Fetched, id: string, options: 
     for (const { data } of saved.slice(-1)) await requireUnrevoked(kv, seen, data)
     return withoutRevokedVersions(kv, seen, saved)
   })
-  // An interrupted restore has left the start of the backup's history, and writes the rest.
-  const isHalfWritten = present.every(({ digest }, at) => digest === allowed[at]?.digest)
-  const wanted = isLive(entry.stored)
-    ? versionsToWrite(isHalfWritten ? allowed : allowed.slice(-1), present)
-    : versionsToWrite(allowed, [...present, { digest: undefined }])
+  const wanted = versionsToWrite(allowed, isLive(entry.stored) ? present : [...present, { digest: undefined }])
   const plan = () => planEntryRestore(session, fetched.backup, { restored: old, inBackup }, options)
   const begin = async () => beginEntryRestore(session, await plan())
   const preview = async (steps: readonly string[]): Promise<Replaced> => {

@@ -42,15 +42,26 @@ it('neither counts nor removes a backup that cannot be read', () => {
   expect(backupsToRemove(backups('.U..U.'), 2).map(({ at }) => at)).toEqual([3, 5])
 })
 
-it('restores all saved values with the newest last, wherever the first run was interrupted', async () => {
-  const versions = fc.array(fc.record({ digest: fc.constantFrom('a', 'b', 'c', 'd') }), { minLength: 1 })
+const versions = fc.array(fc.record({ digest: fc.constantFrom('a', 'b', 'c', 'd') }), { minLength: 1 })
+
+it('restores the whole history of a missing entry, wherever the first run was interrupted', async () => {
   await fc.assert(
-    fc.property(versions, versions, fc.nat(10), (saved, present, cut) => {
-      const half = [...present, ...versionsToWrite(saved, present).slice(0, cut)]
+    fc.property(versions, fc.nat(10), (saved, cut) => {
+      const half = versionsToWrite(saved, []).slice(0, cut)
       const whole = [...half, ...versionsToWrite(saved, half)]
       expect(whole.at(-1)).toEqual(saved.at(-1))
       expect(whole).toEqual(expect.arrayContaining(saved))
       expect(versionsToWrite(saved, whole)).toEqual([])
+    }),
+  )
+})
+
+it('gives a live entry with another history only the newest version', async () => {
+  await fc.assert(
+    fc.property(versions, versions, (saved, later) => {
+      const present = [{ digest: 'other' }, ...later]
+      const newest = saved.slice(-1).filter(({ digest }) => digest !== later.at(-1).digest)
+      expect(versionsToWrite(saved, present)).toEqual(newest)
     }),
   )
 })

@@ -11,7 +11,11 @@ interface Digested {
  * Returns the versions to copy from the backup: the older versions whose values Vault has lost, and then the newest
  * version. Returns an empty list if Vault is already up to date. All lists are sorted oldest first.
  */
-export function versionsToWrite<One extends Digested>(saved: readonly One[], present: readonly Digested[]): One[] {
+export function versionsToWrite<One extends Digested>(all: readonly One[], present: readonly Digested[]): One[] {
+  // Tasks would briefly read an older version, so a live entry gets none, unless an interrupted restore began it.
+  const isLive = present.at(-1)?.digest !== undefined
+  const isBegun = present.every(({ digest }, at) => digest === all[at]?.digest)
+  const saved = isLive && !isBegun ? all.slice(-1) : all
   const unmatched = present.map(({ digest }) => digest)
   const lost = saved.slice(0, -1).filter(({ digest }) => {
     const at = unmatched.indexOf(digest)
