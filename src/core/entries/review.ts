@@ -223,7 +223,7 @@ export async function requireChangeable(session: Session, entry: Entry): Promise
 }
 
 /** A copy of a shared entry cannot be changed, because the next apply would overwrite it with the owner's value. */
-function requireOriginal(entry: Entry, marks: CustomMetadata): void {
+export function requireOriginal(entry: Entry, marks: CustomMetadata): void {
   if (isCopy(marks))
     throw new CommandError(
       'entry-decided-elsewhere',

@@ -21,6 +21,7 @@ import {
   type EntryChanged,
   propose,
   requireChangeable,
+  requireOriginal,
 } from '../../core/entries/review.ts'
 import { needsDeclaration, undeclaredWarning } from '../../core/entries/summary.ts'
 import { withStore } from '../../core/entries/write.ts'
@@ -80,6 +81,8 @@ async function restoreVersion(
   const wanted = entry.stored?.versions.find((one) => one.version === version)
   if (wanted === undefined || wanted.destroyed) throw noVersion(session, entry, version)
   await requireChangeable(session, entry)
+  // An apply that renames an entry leaves a deleted copy at its former ID.
+  requireOriginal(entry, entry.stored?.customMetadata ?? {})
   const isDeleted = stateOf(wanted) === 'deleted'
   if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options, { edits, variable })
   const content = await readContent(session, entry)

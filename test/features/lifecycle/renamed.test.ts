@@ -1,6 +1,8 @@
 /** Checks that an apply moves the entries that plenum.yaml lists under `renamed`. */
 import { expect, it } from 'vitest'
 import { isApplied } from '../../../src/api/index.ts'
+import { restoreEntry } from '../../../src/features/entries/restore.ts'
+import { agreeing } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
@@ -80,6 +82,14 @@ it("moves a shared entry's copies, which a team's pipeline leaves to the hub's",
   expect(await readAll()).toEqual([before, before, 404, 404])
   expect(isApplied(await hub.apply())).toBe(true)
   expect(await readAll()).toEqual([404, 404, before, before])
+})
+
+it('lets no older checkout restore the former ID', async () => {
+  const hub = await applied()
+  await hub.declare({ projects: NEW }).apply()
+  const restored = restoreEntry(hub.declare({ projects: OLD }).open(), 'region', 1, agreeing())
+  await expect(restored).rejects.toMatchObject({ code: 'entry-decided-elsewhere' })
+  expect(await hub.read('variables/region')).toBe(404)
 })
 
 it('keeps a value that is written to the former ID after the move', async () => {
