@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { ENV_VARS_LIST, SKIP_VARIABLE } from '../../airflow/env-vars.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
@@ -35,10 +36,13 @@ export async function startedBeforeChange(
   if (behind.length === 0) return []
   const names = abridged([...new Set(behind.map(({ name }) => name))], 3)
   const services = [...new Set(behind.map(({ service }) => service))].join(' ')
-  // A restart keeps a container's mounts, and one from before the adoption lacks the credential folder.
+  // A restart keeps a container's mounts, and one from before the adoption lacks the credential folder. It may also have
+  // the only copy of a Fernet key, so replacing it must not come before a step that adopt has left.
   const hasFolder = running.some(({ mounts }) => mounts.some(({ target }) => target === MOUNTED.target))
-  const command = `docker compose ${hasFolder ? 'restart' : 'up -d --force-recreate'} ${services}`
-  return [note(`Airflow started before ${names} changed`, visible(`run \`${command}\``))]
+  const hint = hasFolder
+    ? `run \`docker compose restart ${services}\``
+    : `its containers are not connected yet: run ${plenum('adopt --allow-dirty')}, and follow its steps`
+  return [note(`Airflow started before ${names} changed`, visible(hint))]
 }
 
 /** Another branch changes the list, but no value. A container that started before its folder was filled has waited. */

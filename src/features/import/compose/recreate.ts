@@ -36,7 +36,7 @@ function requireSameDatabase(before: DatabaseSource, after: DatabaseSource): voi
   if (keysOf(before).some((key) => !keysOf(after).includes(key)))
     throw rowsNeeded(
       "a new container would not have the running Airflow's Fernet key, and could not decrypt the database",
-      'before you recreate any container, set AIRFLOW__CORE__FERNET_KEY to the key that `airflow config get-value core fernet_key` prints there',
+      "before you recreate any container, give Airflow's services AIRFLOW__CORE__FERNET_KEY in an ignored env file. `docker compose exec SERVICE airflow config get-value core fernet_key` prints the key",
     )
   if (before.stack !== undefined && before.target.dsn.reveal() !== after.target.dsn.reveal())
     throw rowsNeeded(
