@@ -360,7 +360,9 @@ describe('an empty secret', () => {
 
   it('in a URI replaces no password', async () => {
     const uri = (password) => `URI=postgres://app:${password}@db/sales`
-    const hub = new TwoVaults('\nprojects: { shop: { connections: { broker: { uri: { env: URI } } } } }')
+    const hub = new TwoVaults(
+      '\nenv_files: [.env]\nprojects: { shop: { connections: { broker: { uri: { env: URI } } } } }',
+    )
     await hub.put('.env', uri(`${CANARY}-first`)).apply('prod')
     expect((await apply(hub.put('.env', uri('')).folder)).blocked).toMatchObject([{ address: 'connection:broker' }])
     expect(await password(hub)).toBe('first')
