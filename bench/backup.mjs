@@ -9,7 +9,6 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { mapBounded } from '../dist/base/concurrency/index.js'
-import { configFolder } from '../dist/core/runtime/config-folder.js'
 import { openHub, silent } from '../dist/api/index.js'
 import { withVault } from '../dist/core/runtime/with-vault.js'
 import { sensitive, VaultClient, writeSecret } from '../dist/vault/index.js'
@@ -72,7 +71,7 @@ async function measure(server, objects, note) {
     if (server === undefined) {
       await plenum('up', '--port', '0', '--detach')
       await plenum('down')
-      const hub = { ...openHub({ hub: folder, environment: 'dev' }, silent), config: configFolder({ env }) }
+      const hub = openHub({ hub: folder, environment: 'dev', processEnv: env }, silent)
       await withVault({ hub, observer: silent, work: (_, client) => fill(client, objects) })
     } else {
       await plenum('apply', '--yes')

@@ -59,6 +59,7 @@ async function real(database, passes) {
   const folder = hubFolder(`{ address: "${server.address}" }`)
   try {
     await plenum(folder, ['up', '--yes'], { VAULT_TOKEN: server.token })
+    await plenum(folder, ['credentials', 'renew', 'sync'], { VAULT_TOKEN: server.token })
     return { name: server.name, ...(await followed(folder, database, passes)) }
   } finally {
     await server.stop()
