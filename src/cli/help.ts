@@ -22,7 +22,7 @@ export const HELP_GROUPS: readonly HelpGroup[] = [
   { heading: 'Access', commands: ['whoami', 'logout', 'people', 'access', 'credentials', 'trust'], collapsed: true },
   {
     heading: 'Operations',
-    commands: ['rotate', 'revoke', 'backup', 'monitor', 'agent', 'admin', 'server', 'cluster'],
+    commands: ['rotate', 'revoke', 'backup', 'monitor', 'agent', 'admin', 'server', 'cluster', 'upgrade'],
     collapsed: true,
   },
 ]

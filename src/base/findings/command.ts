@@ -13,6 +13,14 @@ export const COMMAND = {
     happened: '`plenum.yaml` exists, but Plenum cannot read it',
     fix: 'make sure that you have permission to read the file. If `plenum.yaml` is a folder, rename it',
   },
+  'upgrade-needed': {
+    happened: 'a file, a store or a Vault has a form that an earlier release of Plenum wrote',
+    fix: 'run `plenum upgrade` for the environment. A shared Vault needs the `operator` role (see [upgrade.md](../operate/upgrade.md))',
+  },
+  'upgrade-unfinished': {
+    happened: '`plenum upgrade` ran a step, but still finds the old form afterwards',
+    fix: 'fix the causes of the warnings above, and run `plenum upgrade` again',
+  },
   'address-untrusted': {
     happened:
       'a file in this folder specifies a Vault or database address that you have not approved yet. Plenum did not send credentials to that address',
