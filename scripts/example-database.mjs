@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import sqlite from 'node-sqlite3-wasm'
+import { DatabaseSync } from 'node:sqlite'
 import { Fernet } from '../dist/airflow/index.js'
 import { sensitive } from '../dist/base/sensitive/index.js'
 import { root } from './setup.mjs'
@@ -70,7 +70,7 @@ const VARIABLES = [
 ]
 
 rmSync(join(folder, 'airflow.db'), { force: true })
-const database = new sqlite.Database(join(folder, 'airflow.db'))
+const database = new DatabaseSync(join(folder, 'airflow.db'))
 database.exec(`
   CREATE TABLE alembic_version (version_num VARCHAR(32) NOT NULL PRIMARY KEY);
   CREATE TABLE connection (
@@ -87,9 +87,11 @@ for (const [index, row] of CONNECTIONS.entries()) {
   const [id, type, description, host, schema, login, password, port, extra] = row
   const secret = password === null ? null : encrypt(`${id}.password`, password)
   const more = extra === null ? null : encrypt(`${id}.extra`, JSON.stringify(extra))
-  database.run(
-    'INSERT INTO connection (id, conn_id, conn_type, description, host, "schema", login, password, port, is_encrypted, is_extra_encrypted, extra) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
-    [
+  database
+    .prepare(
+      'INSERT INTO connection (id, conn_id, conn_type, description, host, "schema", login, password, port, is_encrypted, is_extra_encrypted, extra) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
+    )
+    .run(
       index + 1,
       id,
       type,
@@ -102,15 +104,11 @@ for (const [index, row] of CONNECTIONS.entries()) {
       secret === null ? 0 : 1,
       more === null ? 0 : 1,
       more,
-    ],
-  )
+    )
 }
 for (const [index, [id, value, description]] of VARIABLES.entries()) {
-  database.run('INSERT INTO variable (id, "key", val, description, is_encrypted) VALUES (?, ?, ?, ?, 1)', [
-    index + 1,
-    id,
-    encrypt(id, value),
-    description,
-  ])
+  database
+    .prepare('INSERT INTO variable (id, "key", val, description, is_encrypted) VALUES (?, ?, ?, ?, 1)')
+    .run(index + 1, id, encrypt(id, value), description)
 }
 database.close()

@@ -52,7 +52,7 @@ const TABLE = parseTable({
   'base/text': 'base/findings base/json base/sensitive node:fs',
   airflow: 'node:crypto',
   'airflow/db':
-    'airflow base/system node:crypto node:fs node:os node:path node:stream node:timers/promises node:tls mysql2 node-sqlite3-wasm pg',
+    'airflow base/system node:crypto node:fs node:os node:path node:sqlite node:stream node:timers/promises node:tls node:url mysql2 pg',
   'airflow/detect': 'airflow',
   vault:
     'node:crypto node:events node:fs node:fs/promises node:net node:os node:path node:timers/promises node:tls undici',

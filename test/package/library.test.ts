@@ -28,7 +28,7 @@ import {
   verifyOpenHub,
 } from '../../src/api/index.ts'
 import { startTestServer, type TestServer } from '../../src/api/testing.ts'
-import { useDatabasePlaces, variable, wasmPlace } from '../support/airflow-places.helper.ts'
+import { useDatabasePlaces, variable, journalPlace } from '../support/airflow-places.helper.ts'
 import { createTables, insert } from '../support/airflow-tables.helper.ts'
 
 useDatabasePlaces()
@@ -102,7 +102,7 @@ it('each operation reports events, requests approval and returns a result withou
   expect(await listCleanUps(whole, { observer, signal })).toEqual([])
 
   const rows = [variable(1, { key: 'rate', val: 'planted-rate' })]
-  const dsn = await wasmPlace.make(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
+  const dsn = await journalPlace.make(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
   const syncing = { ...options, dsn, holding: 'unassigned', onConflict: 'report' } as const
   const pass = await syncOnce(whole, {
     options: syncing,

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable, Writable } from 'node:stream'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
-import sqlite from 'node-sqlite3-wasm'
+import { DatabaseSync } from 'node:sqlite'
 import { vi } from 'vitest'
 import { run } from '../../src/cli/run.ts'
 import { createTables, makeKey } from '../support/airflow-tables.helper.ts'
@@ -258,7 +258,7 @@ export class World {
   }
 
   #sql(statements: string): void {
-    const database = new sqlite.Database(join(this.folder, 'airflow.db'))
+    const database = new DatabaseSync(join(this.folder, 'airflow.db'))
     database.exec(`PRAGMA synchronous = OFF; ${statements}`)
     database.close()
   }

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import sqlite from 'node-sqlite3-wasm'
+import { DatabaseSync } from 'node:sqlite'
 import { afterAll } from 'vitest'
 import type { JsonObject } from '../../src/airflow/index.ts'
 import { type AirflowDatabase, openAirflowDatabase, parseDsn, type RawRow } from '../../src/airflow/db/index.ts'
@@ -55,19 +55,19 @@ export function sqlitePath(dsn: string): string {
   return dsn.replace('sqlite:///', '')
 }
 
-export const wasmPlace: Place = {
+export const journalPlace: Place = {
   engine: 'sqlite',
   make(sql) {
     const path = join(folder, `${freshName()}.db`)
-    const database = new sqlite.Database(path)
+    const database = new DatabaseSync(path)
     database.exec(sql)
     database.close()
     return Promise.resolve(`sqlite:///${path}`)
   },
   query(dsn, sql) {
-    const database = new sqlite.Database(sqlitePath(dsn))
+    const database = new DatabaseSync(sqlitePath(dsn))
     try {
-      return Promise.resolve(database.all(sql))
+      return Promise.resolve(database.prepare(sql).all())
     } finally {
       database.close()
     }

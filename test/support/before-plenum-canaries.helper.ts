@@ -6,7 +6,7 @@
  */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import sqlite from 'node-sqlite3-wasm'
+import { DatabaseSync } from 'node:sqlite'
 import { type Cells, createTables, encrypt, insert, makeKey } from './airflow-tables.helper.ts'
 
 export const MARK = 'Zq7kanary'
@@ -94,7 +94,7 @@ export function makeDatabase(path: string, rows: string = goodRows()): void {
 }
 
 export function change(path: string, sql: string): void {
-  const database = new sqlite.Database(path)
+  const database = new DatabaseSync(path)
   try {
     database.exec(sql)
   } finally {

@@ -58,9 +58,6 @@ function cellValue(name: string, cell: unknown, decode: Decode): Cell {
       ? { kind: 'bytes', digest: `sha256:${createHash('sha256').update(cell).digest('hex')}` }
       : { kind: 'value', value: text }
   }
-  // Two cases remain: a SQLite bigint, or a value from a column that someone changed to another type, such as a date.
-  return {
-    kind: 'value',
-    value: cell instanceof Date ? cell.toISOString() : typeof cell === 'bigint' ? String(cell) : JSON.stringify(cell),
-  }
+  // Someone changed the column to another type, such as a date.
+  return { kind: 'value', value: cell instanceof Date ? cell.toISOString() : JSON.stringify(cell) }
 }

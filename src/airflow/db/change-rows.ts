@@ -30,7 +30,7 @@ export async function changeRowsIn(
 }
 
 /** Builds the INSERT, UPDATE or DELETE statement for a change. Columns that the table does not have are ignored. */
-export function statementFor(
+function statementFor(
   { table, rowId, before, after, takesNewId = false }: RowChange,
   shape: Shape,
   dialect: Dialect,
@@ -51,7 +51,7 @@ function isSame(now: RawRow | undefined, before: Columns | undefined): boolean {
   return Object.entries(before).every(([name, value]) => now.columns[name] === value)
 }
 
-export function rowChanged({ table, rowId, before, after }: RowChange): AirflowDatabaseError {
+function rowChanged({ table, rowId, before, after }: RowChange): AirflowDatabaseError {
   const key = (before ?? after)?.[table === 'connection' ? 'conn_id' : 'key']
   const name = typeof key === 'string' ? `${table} ${JSON.stringify(key)} (row ${rowId})` : `${table} row ${rowId}`
   const text = before === undefined ? 'has been recreated' : 'was modified after it was read'

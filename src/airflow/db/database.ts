@@ -51,11 +51,6 @@ export interface DatabaseOptions {
   readonly access: 'read' | 'write'
   /** Time limit for connecting and for each statement, in ms. Default 15 s. */
   readonly timeoutMs?: number
-  /**
-   * Plenum runs Python to write to a SQLite file. These are the environment variables for that Python process. Defaults
-   * to `process.env`.
-   */
-  readonly env?: NodeJS.ProcessEnv | undefined
   readonly dial?: Dial | undefined
   /** Runs at the end of `close`, to release what `dial` needs. */
   readonly onClosed?: (() => Promise<void>) | undefined

@@ -46,7 +46,7 @@ export async function openAirflowDatabase(options: DatabaseOptions): Promise<Air
   return engine.listen === undefined ? database : Object.assign(database, { listen: engine.listen.bind(engine) })
 }
 
-function engineOf({ target, access, timeoutMs = TIMEOUT_MS, env, dial }: DatabaseOptions): Engine {
+function engineOf({ target, access, timeoutMs = TIMEOUT_MS, dial }: DatabaseOptions): Engine {
   const dsn = readDsn(target.dsn)
   const attempt = { label: target.label, access, schema: target.schema }
   switch (dsn.kind) {
@@ -55,7 +55,7 @@ function engineOf({ target, access, timeoutMs = TIMEOUT_MS, env, dial }: Databas
     case 'mysql':
       return new MysqlEngine(dsn, attempt, timeoutMs, dial)
     case 'sqlite':
-      return new SqliteEngine({ path: dsn.path, attempt, timeoutMs, env })
+      return new SqliteEngine(dsn.path, attempt, timeoutMs)
   }
 }
 

@@ -1,113 +1,130 @@
 /**
- * Reads a private copy of Airflow's SQLite file (see `sqlite-copy.ts`) with node-sqlite3-wasm. If Airflow's file has
- * changed, the next read makes a new copy. The library must never open Airflow's file directly. It locks a database by
- * creating a folder next to the file, and Airflow's SQLite would ignore that lock.
- *
- * The copy should not outlive this process. On Linux, the copy is an unlinked file that is accessed through `/proc`, so
- * it disappears even if the process is killed. On other systems, the copy is deleted once it is open. Killing the
- * process earlier leaves it on disk. On any system, the temporary folder may be left behind, but only its owner can
- * access it.
+ * Reads and changes Airflow's SQLite file. A read works on a copy of the tables in memory, so the file is open only for
+ * a moment, and the copy can be repeated if Airflow was writing.
  */
-import { closeSync, existsSync, mkdtempSync, openSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import type { Database } from 'node-sqlite3-wasm'
+import { realpathSync } from 'node:fs'
+import { DatabaseSync } from 'node:sqlite'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Catalogue } from './catalogue.ts'
 import { type Decode, textDecoder } from './cells.ts'
+import { changeRowsIn } from './change-rows.ts'
 import type { RowChange } from './database.ts'
 import type { Engine, DatabaseReader, Session } from './engine.ts'
-import { failureOf } from './failures.ts'
+import { AirflowDatabaseError } from './errors.ts'
+import { type Attempt, failed, failureOf } from './failures.ts'
 import { SQLITE } from './sql.ts'
-import { copyDatabase, type SourceState, sourceState } from './sqlite-copy.ts'
-import { type SqliteFile, writeSqlite } from './sqlite-write.ts'
+import { openSqliteForWriting, readSqliteFile } from './sqlite-file.ts'
 import type { Shape } from './tables.ts'
-import type { Catalogue } from './catalogue.ts'
 
-interface Copy {
-  readonly folder: string
-  readonly database: Database
-  readonly decode: Decode
-  readonly state: SourceState
-}
+const RETRY_MS = 25
 
 export class SqliteEngine implements Engine {
-  readonly #file: SqliteFile
-  #copy: Copy | undefined
+  readonly #path: string
+  readonly #attempt: Attempt
+  readonly #timeoutMs: number
 
-  constructor(file: SqliteFile) {
-    this.#file = file
+  constructor(path: string, attempt: Attempt, timeoutMs: number) {
+    this.#path = path
+    this.#attempt = attempt
+    this.#timeoutMs = timeoutMs
   }
 
   async read<T>(work: (reader: DatabaseReader) => Promise<T>): Promise<T> {
+    const tables = await this.#whenFree(() => readSqliteFile(this.#path, this.#attempt, copyTables))
+    const copy = new DatabaseSync(':memory:')
     try {
-      const { database, decode } = await this.#freshCopy()
-      const session: Session = {
-        query: (sql, values = []) => Promise.resolve(database.all(sql, [...values])),
-      }
-      return await work({
-        ...session,
-        dialect: SQLITE,
-        decode,
-        identity: () => Promise.resolve(`sqlite ${realpathSync(this.#file.path)}`),
-        catalogue: () => sqliteCatalogue(session, decode),
-      })
+      copy.deserialize(tables)
+      return await work(this.#readerOf(copy))
     } catch (error) {
-      this.#drop()
-      throw failureOf(error, this.#file.attempt)
+      throw sqliteFailure(error, this.#attempt)
+    } finally {
+      copy.close()
     }
   }
 
   change(changes: readonly RowChange[], shape: Shape): Promise<void> {
-    return writeSqlite(changes, shape, this.#file)
+    return this.#whenFree(async () => {
+      const database = openSqliteForWriting(this.#path, this.#attempt)
+      try {
+        database.exec('BEGIN IMMEDIATE')
+        await changeRowsIn(this.#readerOf(database), changes, shape)
+        database.exec('COMMIT')
+      } finally {
+        // Closing rolls back whatever was not committed.
+        database.close()
+      }
+    })
   }
 
   close(): Promise<void> {
-    this.#drop()
     return Promise.resolve()
   }
 
-  async #freshCopy(): Promise<Copy> {
-    const { path, attempt, timeoutMs } = this.#file
-    if (this.#copy !== undefined && this.#copy.state === sourceState(path, attempt.label)) return this.#copy
-    this.#drop()
-    const folder = mkdtempSync(join(tmpdir(), 'plenum-sqlite-'))
-    const file = join(folder, 'airflow.db')
-    const handle = openUnlinkedFile(file)
-    try {
-      const state = await copyDatabase(path, file, attempt.label, timeoutMs)
-      const { Database } = (await import('node-sqlite3-wasm')).default
-      const database = new Database(file, { readOnly: true, fileMustExist: true })
-      const reported = database.get('PRAGMA encoding')?.['encoding']
-      const encoding = typeof reported === 'string' ? reported : 'UTF-8'
-      rmSync(file)
-      this.#copy = { folder, database, decode: textDecoder(encoding.toLowerCase()), state }
-      return this.#copy
-    } catch (error) {
-      rmSync(folder, { recursive: true, force: true })
-      throw error
-    } finally {
-      closeSync(handle)
+  /** Retries while the database is busy. SQLite's own timeout would block the event loop. */
+  async #whenFree<T>(work: () => T | Promise<T>): Promise<T> {
+    const giveUpAt = Date.now() + this.#timeoutMs
+    for (;;) {
+      try {
+        return await work()
+      } catch (error) {
+        const failure = sqliteFailure(error, this.#attempt)
+        if (failure.failure !== 'busy' || Date.now() > giveUpAt) throw failure
+      }
+      await sleep(RETRY_MS)
     }
   }
 
-  #drop(): void {
-    const copy = this.#copy
-    this.#copy = undefined
-    if (copy === undefined) return
-    if (copy.database.isOpen) copy.database.close()
-    rmSync(copy.folder, { recursive: true, force: true })
+  #readerOf(database: DatabaseSync): DatabaseReader {
+    const decode = textDecoder(String(database.prepare('PRAGMA encoding').get()?.['encoding']).toLowerCase())
+    const query: Session['query'] = (sql, values = []) =>
+      Promise.resolve(database.prepare(sql).all(...values.map((one) => (typeof one === 'boolean' ? Number(one) : one))))
+    return {
+      query,
+      dialect: SQLITE,
+      decode,
+      identity: () => Promise.resolve(`sqlite ${realpathSync(this.#path)}`),
+      catalogue: () => sqliteCatalogue({ query }, decode),
+    }
   }
 }
 
-/**
- * Creates an unlinked file, which disappears when its last descriptor is closed. On Linux, `path` becomes a symlink to
- * that file, so writes to `path` leave nothing behind. On other systems, a write to `path` creates an ordinary file.
- */
-function openUnlinkedFile(path: string): number {
-  const handle = openSync(path, 'wx', 0o600)
-  rmSync(path)
-  const byHandle = `/proc/self/fd/${handle}`
-  if (existsSync(byHandle)) symlinkSync(byHandle, path)
-  return handle
+/** Returns a serialized database with the tables that Plenum reads. */
+function copyTables(database: DatabaseSync): Uint8Array {
+  for (const table of ['connection', 'variable', 'team', 'alembic_version']) {
+    if (database.prepare('SELECT 1 FROM pragma_table_info(?)').get(table) === undefined) continue
+    database.exec(`CREATE TEMP TABLE ${table} AS SELECT * FROM main.${table}`)
+  }
+  // The temporary database exists only once it has a table.
+  database.exec('CREATE TEMP TABLE placeholder (id)')
+  return database.serialize('temp')
+}
+
+/** SQLite's result codes. The lowest byte of an extended code is its primary code. */
+const BUSY = 5
+const READONLY = 8
+const CANTOPEN = 14
+const CONSTRAINT = 19
+const READONLY_RECOVERY = 264
+const READONLY_ROLLBACK = 776
+
+function sqliteFailure(error: unknown, attempt: Attempt): AirflowDatabaseError {
+  if (!(error instanceof Error && 'errcode' in error)) return failureOf(error, attempt)
+  const code = Number(error.errcode)
+  if (code === READONLY_ROLLBACK) return needsRecovery(attempt)
+  // The log has no `-shm` file. That is also so for a moment after Airflow has closed the database, so try again.
+  if (code === CANTOPEN) return Object.assign(needsRecovery(attempt), { failure: 'busy' })
+  if (code === READONLY_RECOVERY || code % 256 === BUSY) return failed('busy', attempt)
+  if (code % 256 === READONLY) return failed('permission', attempt)
+  if (code % 256 === CONSTRAINT) return failed('changed', attempt)
+  return new AirflowDatabaseError('import-database-failed', `${attempt.label}: SQLite failed with code ${code}`, {
+    hint: 'check whether the disk is full or the file is corrupt',
+  })
+}
+
+function needsRecovery({ label }: Attempt): AirflowDatabaseError {
+  return new AirflowDatabaseError('import-database-file', `${label}: the database was not closed properly`, {
+    hint: "run `airflow db check` as Airflow's user to recover it, then try again",
+  })
 }
 
 async function sqliteCatalogue(session: Session, decode: Decode): Promise<Catalogue> {

@@ -63,17 +63,12 @@ export const DATABASE = {
     fix: 'if an Airflow migration is running, wait for it to finish. Otherwise, check that you specified the right database',
   },
   'import-database-file': {
-    happened: 'the database file is not an SQLite database, or cannot be read',
-    fix: "use the file's path on this machine, not its path inside a container",
+    happened: 'the database file is not an SQLite database, cannot be read, or was not closed properly',
+    fix: "use the file's path on this machine, not its path inside a container. After a crash, `airflow db check` recovers the file",
   },
   'import-database-busy': {
     happened: 'the database has no free connections, or is locked',
     fix: 'try again in a moment. With SQLite, stop the Airflow scheduler first',
-  },
-  'import-database-python': {
-    happened:
-      "`python3` with the `sqlite3` module was not found. Plenum writes to SQLite through Python, so that it respects Airflow's locks. Nothing was changed",
-    fix: 'install python3, or run the command where Airflow runs',
   },
   'import-containers': {
     happened: "Airflow's database could not be reached through the containers of the compose project",

@@ -68,7 +68,7 @@ export function readStoredRecord(
   return text === undefined ? undefined : (parseRecord(text) ?? {})
 }
 
-export function withFile<T>(path: string, flags: number | 'r' | 'r+', read: (file: number) => T): T {
+export function withFile<T>(path: string, flags: number | 'r', read: (file: number) => T): T {
   const file = openSync(path, flags)
   try {
     return read(file)

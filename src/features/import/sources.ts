@@ -317,7 +317,7 @@ export async function openForWriting(options: DatabaseOptions, source: DatabaseS
   const { schema } = source.target
   const target =
     writeDsn === undefined ? source.target : parseDsn(sensitive(writeDsn), schema === undefined ? {} : { schema })
-  return openSource(source, { target, access: 'write', env: options.processEnv })
+  return openSource(source, { target, access: 'write' })
 }
 
 /** For a command that outlives the containers: each connection finds the running one, and nothing is started. */

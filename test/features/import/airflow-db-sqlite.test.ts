@@ -4,10 +4,9 @@
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { chmodSync, copyFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
 import { emptiedColumns, openAirflowDatabase, parseDsn } from '../../../src/airflow/db/index.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import {
@@ -25,17 +24,11 @@ import {
   useDatabasePlaces,
   variable,
   walPlace,
-  wasmPlace,
+  journalPlace,
 } from '../../support/airflow-places.helper.ts'
 import { createTables, insert } from '../../support/airflow-tables.helper.ts'
 
 useDatabasePlaces()
-
-beforeAll(() => {
-  // Use a dedicated temporary folder, because the tests count the database copies that this process creates.
-  vi.stubEnv('TMPDIR', mkdtempSync(join(folder, 'tmp-')))
-})
-afterAll(() => void vi.unstubAllEnvs())
 
 const digestOf = (path: string): Record<string, string> =>
   Object.fromEntries(
@@ -49,28 +42,101 @@ const digestOf = (path: string): Record<string, string> =>
       ]),
   )
 
-const copies = (): string[] => readdirSync(tmpdir()).filter((file) => file.startsWith('plenum-sqlite-'))
+/** Creates a database in WAL mode that no process has open, so it has no `-wal` or `-shm` file. */
+const closedWal = (): Promise<string> =>
+  journalPlace.make(`PRAGMA journal_mode = WAL; ${createTables('sqlite', '3.3')}${ordinaryRows('sqlite')}`)
+const openWal = (): Promise<string> => walPlace.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
+const journal = (): Promise<string> => journalPlace.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
+
+const NOBODY = 65_534
+const AS_NOBODY = `
+import { emptiedColumns, openAirflowDatabase, parseDsn } from '${new URL('../../../src/airflow/db/index.ts', import.meta.url)}'
+import { sensitive } from '${new URL('../../../src/base/sensitive/index.ts', import.meta.url)}'
+process.setgid(${NOBODY})
+process.setuid(${NOBODY})
+const [dsn, access] = process.argv.slice(1)
+try {
+  const database = await openAirflowDatabase({ target: parseDsn(sensitive(dsn)), access })
+  const rows = []
+  await database.readRows((page) => rows.push(...page))
+  const [row] = rows
+  if (access === 'write') await database.changeRows([{ ...row, before: row.columns, after: emptiedColumns(row) }])
+  console.log(rows.length, 'rows')
+} catch (error) {
+  console.log(error.code, error.message)
+}`
+const asNobody = (dsn: string, access: 'read' | 'write'): string =>
+  execFileSync(process.execPath, ['--input-type=module', '-e', AS_NOBODY, dsn, access], { encoding: 'utf8' }).trim()
+
+// Only root can start a process as another user.
+describe.runIf(process.getuid?.() === 0)("another user's SQLite database", () => {
+  afterAll(() => chmodSync(folder, 0o700))
+
+  it.each([
+    ['a read-only', 0o755, journal, /^6 rows$/],
+    ['a read-only', 0o755, closedWal, /^6 rows$/],
+    ['a read-only', 0o755, openWal, /^6 rows$/],
+    ['a writable', 0o777, journal, /^6 rows$/],
+    ['a writable', 0o777, closedWal, /^6 rows$/],
+    ['a writable', 0o777, openWal, /^import-database-permission .*another user has the database open/],
+  ])('in %s folder (%i, %o) is left as it was', async (_, mode, make, expected) => {
+    const dsn = await make()
+    chmodSync(folder, mode)
+    const before = digestOf(sqlitePath(dsn))
+    expect(asNobody(dsn, 'read')).toMatch(expected)
+    expect(asNobody(dsn, 'write')).toMatch(/^import-database-permission /)
+    expect(digestOf(sqlitePath(dsn))).toEqual(before)
+  })
+
+  it.each([journal, closedWal])('is changed only if its folder is writable too (%o)', async (make) => {
+    const dsn = await make()
+    chmodSync(sqlitePath(dsn), 0o666)
+    chmodSync(folder, 0o755)
+    expect(asNobody(dsn, 'write')).toMatch(/^import-database-permission /)
+    chmodSync(folder, 0o777)
+    expect(asNobody(dsn, 'write')).toBe('6 rows')
+    expect(Object.keys(digestOf(sqlitePath(dsn)))).toEqual([basename(sqlitePath(dsn))])
+  })
+})
 
 describe('SQLite only', () => {
-  it('leaves the source and its folder unchanged, byte for byte, and leaves no copy behind', async () => {
-    for (const at of [wasmPlace, walPlace]) {
-      const dsn = await at.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
-      const before = digestOf(sqlitePath(dsn))
-      expect(Object.keys(before)).toHaveLength(at === walPlace ? 3 : 1)
-      chmodSync(sqlitePath(dsn), 0o444)
-      const others = copies()
-      const database = await open(dsn)
-      const own = copies().filter((copy) => !others.includes(copy))
-      expect(own.flatMap((copy) => readdirSync(join(tmpdir(), copy)))).toEqual([])
+  it.each([
+    [journal, 1],
+    [closedWal, 1],
+    [openWal, 3],
+  ])('leaves the source and its folder unchanged, byte for byte (%o)', async (make, files) => {
+    const dsn = await make()
+    const before = digestOf(sqlitePath(dsn))
+    expect(Object.keys(before)).toHaveLength(files)
+    // A dry run of a clean-up opens the database for writing.
+    for (const access of ['read', 'write'] as const) {
+      const database = await open(dsn, access)
       expect(await rowsOf(database)).toHaveLength(6)
       await database.close()
-      expect(copies().filter((copy) => own.includes(copy))).toEqual([])
-      expect(digestOf(sqlitePath(dsn))).toEqual(before)
     }
+    expect(digestOf(sqlitePath(dsn))).toEqual(before)
+  })
+
+  it('reads a database whose path has characters that are special in a URL', async () => {
+    const path = join(folder, 'a #1 100%41.db')
+    copyFileSync(sqlitePath(await closedWal()), path)
+    const link = join(folder, `${freshName()}.db`)
+    symlinkSync(path, link)
+    expect(plain(await read(`sqlite:///${link}`))).toEqual(EXPECTED)
+  })
+
+  it('does not ignore a log that was copied without its `-shm` file', async () => {
+    const source = sqlitePath(await openWal())
+    const path = join(folder, `${freshName()}.db`)
+    for (const suffix of ['', '-wal']) copyFileSync(source + suffix, path + suffix)
+    const before = digestOf(path)
+    const target = parseDsn(sensitive(`sqlite:///${path}`))
+    await expect(openAirflowDatabase({ target, access: 'read', timeoutMs: 100 })).rejects.toThrow('not closed properly')
+    expect(digestOf(path)).toEqual(before)
   })
 
   it('sees what other processes write between two reads', async () => {
-    for (const at of [wasmPlace, walPlace]) {
+    for (const at of [journalPlace, walPlace]) {
       const dsn = await at.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
       const database = await open(dsn)
       const logins: unknown[] = []
@@ -84,7 +150,13 @@ describe('SQLite only', () => {
   })
 
   it('reads a single committed state while another process writes', async () => {
-    for (const mode of ['WAL', 'DELETE', 'PERSIST']) {
+    // Without a connection pool, Airflow closes the database after each transaction, which removes the log.
+    for (const [mode, between] of [
+      ['WAL', ''],
+      ['WAL', 'db.close()'],
+      ['DELETE', ''],
+      ['PERSIST', ''],
+    ]) {
       const path = join(folder, `${freshName()}.db`)
       writeFileSync(
         `${path}.sql`,
@@ -110,7 +182,9 @@ while True:
     else:
         db.execute("UPDATE variable SET val = 'never'")
         db.execute("ROLLBACK")
-    time.sleep(0.08)
+    ${between}
+    time.sleep(0.03)
+    ${between && 'db = sqlite3.connect(sys.argv[1], isolation_level=None)'}
 `
       const child = spawn(python, ['-c', program, path, `${path}.sql`], { stdio: ['ignore', 'pipe', 'inherit'] })
       await new Promise((resolve) => child.stdout.once('data', resolve))
@@ -128,11 +202,6 @@ while True:
           await new Promise((resolve) => setTimeout(resolve, 10))
         }
         expect(states.size).toBeGreaterThan(2)
-        // Kill the writer mid-transaction. Plenum rolls the transaction back in its own copy and does not touch the
-        // source.
-        child.kill('SIGKILL')
-        await gone
-        expect(new Set((await rowsOf(database)).map(({ columns }) => columns['val'])).size).toBe(1)
       } finally {
         child.kill('SIGKILL')
         await gone
@@ -141,7 +210,7 @@ while True:
     }
   })
 
-  it('rolls back the journal of a killed process in its own copy', async () => {
+  it('refuses the unfinished transaction of a killed process until it is rolled back', async () => {
     const path = join(folder, `${freshName()}.db`)
     writeFileSync(
       `${path}.sql`,
@@ -166,16 +235,18 @@ os.kill(os.getpid(), signal.SIGKILL)
     expect(readdirSync(folder)).toContain(`${path.slice(folder.length + 1)}-journal`)
     expect(readFileSync(path).includes('half')).toBe(true)
     const before = digestOf(path)
+    await expect(open(`sqlite:///${path}`)).rejects.toThrow('not closed properly')
+    expect(digestOf(path)).toEqual(before)
+    await walPlace.query(`sqlite:///${path}`, 'SELECT 1 FROM variable')
     const database = await open(`sqlite:///${path}`)
     const rows = await rowsOf(database)
     await database.close()
     expect(rows).toHaveLength(300)
     expect(new Set(rows.map(({ columns }) => columns['val']))).toEqual(new Set(['old']))
-    expect(digestOf(path)).toEqual(before)
   })
 
   it('reports invalid UTF-8 and keeps NUL characters', async () => {
-    const dsn = await wasmPlace.make(
+    const dsn = await journalPlace.make(
       createTables('sqlite', '3.3') +
         insert('sqlite', 'connection', [connection(1), connection(2)]) +
         insert('sqlite', 'variable', [variable(1), variable(2)]) +
@@ -192,8 +263,17 @@ os.kill(os.getpid(), signal.SIGKILL)
     ])
   })
 
+  it('reads the log of a killed process', async () => {
+    const source = sqlitePath(await openWal())
+    const path = join(folder, `${freshName()}.db`)
+    for (const suffix of ['', '-wal', '-shm']) copyFileSync(source + suffix, path + suffix)
+    const before = digestOf(path)
+    expect(plain(await read(`sqlite:///${path}`))).toEqual(EXPECTED)
+    expect(digestOf(path)).toEqual(before)
+  })
+
   it('reads a database in UTF-16', async () => {
-    const dsn = await wasmPlace.make(
+    const dsn = await journalPlace.make(
       `PRAGMA encoding = 'UTF-16le'; ${createTables('sqlite', '3.3')}${ordinaryRows('sqlite')}`,
     )
     expect(plain(await read(dsn))).toEqual(EXPECTED)
@@ -204,14 +284,13 @@ os.kill(os.getpid(), signal.SIGKILL)
     const text = join(folder, 'text.db')
     writeFileSync(text, 'planted: no database')
     await expect(read(`sqlite:///${text}`)).rejects.toMatchObject({ code: 'import-database-file' })
-    const torn = await wasmPlace.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
+    const torn = await journalPlace.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
     writeFileSync(sqlitePath(torn), readFileSync(sqlitePath(torn)).subarray(0, 5000))
     await expect(read(torn)).rejects.toMatchObject({ code: 'import-database-failed' })
-    expect(copies()).toEqual([])
   })
 
   it('waits for a lock that Airflow holds, then reports that the database is busy', async () => {
-    for (const at of [wasmPlace, walPlace]) {
+    for (const at of [journalPlace, walPlace]) {
       const dsn = await at.make(createTables('sqlite', '3.3') + ordinaryRows('sqlite'))
       const program = `
 import sqlite3, sys, time

@@ -32,7 +32,7 @@ import {
   useDatabasePlaces,
   variable,
   walPlace,
-  wasmPlace,
+  journalPlace,
 } from '../../support/airflow-places.helper.ts'
 import {
   AIRFLOW_VERSIONS,
@@ -49,7 +49,7 @@ import { type RunningDatabase, startPostgres } from '../../support/postgres.help
 useDatabasePlaces()
 
 const places = new Map<string, Place>([
-  ['SQLite', wasmPlace],
+  ['SQLite', journalPlace],
   ['SQLite with a live WAL', walPlace],
 ])
 let postgres: RunningDatabase

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startTestServer, type TestServer } from '../../../src/api/testing.ts'
-import { useDatabasePlaces, variable, wasmPlace } from '../../support/airflow-places.helper.ts'
+import { useDatabasePlaces, variable, journalPlace } from '../../support/airflow-places.helper.ts'
 import { createTables, insert } from '../../support/airflow-tables.helper.ts'
 import { type Ran, runPlenum } from '../../support/plenum.helper.ts'
 
@@ -42,9 +42,9 @@ function importWith(...args: string[]): Promise<Ran> {
 
 it('restores only its own rows to each database', async () => {
   const row = insert('sqlite', 'variable', [variable(1, { val: 'planted-value' })])
-  const one = await wasmPlace.make(createTables('sqlite', '3.3') + row)
-  const two = await wasmPlace.make(createTables('sqlite', '3.3') + row)
-  const rowsOf = (dsn: string): Promise<unknown[]> => wasmPlace.query(dsn, 'SELECT key, val FROM variable')
+  const one = await journalPlace.make(createTables('sqlite', '3.3') + row)
+  const two = await journalPlace.make(createTables('sqlite', '3.3') + row)
+  const rowsOf = (dsn: string): Promise<unknown[]> => journalPlace.query(dsn, 'SELECT key, val FROM variable')
   const whole = await rowsOf(one)
   const well = async (run: Promise<Ran>): Promise<Ran> => {
     const ran = await run
@@ -76,7 +76,7 @@ it('restores only its own rows to each database', async () => {
   expect([none.status, none.stderr]).toEqual([1, expect.stringContaining('finish-other-database')])
 
   // Simulate that the second database has since been reset, and that a new row has an old row's id.
-  const moved = await wasmPlace.make(
+  const moved = await journalPlace.make(
     `${createTables('sqlite', '3.3')}INSERT INTO variable (key, val, is_encrypted) VALUES ('new', 'x', 0);`,
   )
   expect((await plenum(moved, '--undo', '--yes')).stderr).toContain('--restored')

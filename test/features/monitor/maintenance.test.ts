@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
-import sqlite from 'node-sqlite3-wasm'
+import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { parseInvitation, redeemInvitation } from '../../../src/core/hosts/invitation.ts'
@@ -186,7 +186,7 @@ it("copies Airflow's rows with the sync role, and reports a database that it can
   }
   const service = (await enroll('one')).start(variables)
   await eventually(async () => expect(await section('maintenance')).toMatch(/sync failed.*airflow\.db/))
-  const database = new sqlite.Database(at('airflow.db'))
+  const database = new DatabaseSync(at('airflow.db'))
   const rows = [{ key: 'tide', val: encrypt(key, 'high'), is_encrypted: true }]
   database.exec(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
   database.close()

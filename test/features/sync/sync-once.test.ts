@@ -1,7 +1,7 @@
 /** The main path of `plenum sync`. The other sync tests need Python, which writes to SQLite as Airflow does. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import sqlite from 'node-sqlite3-wasm'
+import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
 import { createTables, encrypt, insert, makeKey } from '../../support/airflow-tables.helper.ts'
 import { SyncHub } from '../../support/sync-place.helper.ts'
@@ -16,7 +16,7 @@ it('copies a row to Vault when it is created or edited, and deletes the copy wit
   const [path, keyFile, key] = [join(hub.folder, 'airflow.db'), join(hub.folder, 'fernet'), makeKey()]
   writeFileSync(keyFile, key)
   async function syncedAfter(sql: string) {
-    const database = new sqlite.Database(path)
+    const database = new DatabaseSync(path)
     database.exec(sql)
     database.close()
     const { status, errors } = await hub.once({ options: ['--dsn', `sqlite:///${path}`, '--fernet-key-file', keyFile] })
