@@ -8,7 +8,8 @@ import { root } from '../scripts/setup.mjs'
 
 /** Applies the hub and serves its web UI. `dags` lists the connections that each DAG uses. */
 export async function serveHub({ projects, dags }, { address, token }) {
-  const { applyHub, openHub, serveUi, silent } = await import(pathToFileURL(join(root, 'dist/api/index.js')).href)
+  const { applyHub, openHub, silent } = await import(pathToFileURL(join(root, 'dist/api/index.js')).href)
+  const { serveUi } = await import(pathToFileURL(join(root, 'dist/features/ui/serve.js')).href)
   const folder = mkdtempSync(join(tmpdir(), 'plenum-page-'))
   writeFileSync(join(folder, 'token'), token, { mode: 0o600 })
   const environments = { dev: { vault: { address, auth: { token: { file: 'token' } } } } }

@@ -142,7 +142,7 @@ const TABLE = parseTable({
   'features/ci': 'features/lifecycle features/rotate',
   'features/ci/model': 'core/plan hub node:path yaml',
   'features/cluster': 'features/credentials',
-  'features/cluster/cli': 'features/credentials/cli features/login/cli',
+  'features/cluster/cli': 'features/credentials/cli',
   'features/cluster/model': 'core/cluster server/hcl',
   'features/doctor/cli': 'features/adopt features/adopt/cli',
   'features/doctor/model':

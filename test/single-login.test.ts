@@ -22,7 +22,6 @@ const LOGS_IN =
 
 const LOGINS = {
   'api/client.ts': 'publishes a token provider',
-  'api/deprecated-client.ts': 'publishes the login functions',
   'core/hosts/session.ts': "has a host's login and no hub, and uses only the invitation's addresses and CA",
   'core/runtime/connect.ts': 'is `connect`',
   'features/agent/model/login.ts': 'has a credential folder and no hub, and ignores VAULT_ADDR',
@@ -41,7 +40,6 @@ const LOGINS = {
 
 /** The files allowed to look up a secret ID, and why. Like a login, a lookup sends the secret ID to the server. */
 const LOOKUPS = {
-  'api/deprecated-client.ts': 'publishes the function',
   'core/credentials/credentials.ts': 'only at a declared address, or where the role ID matches',
   'core/credentials/holdings.ts': 'after `requireOwnServer`',
   'core/health/role-files.ts': 'after `requireOwnServer`',

@@ -19,7 +19,6 @@ const OUT_OF_SCOPE = /^src\/(?:server|core\/store)\//
 
 /** Files that define or export the write functions that the store calls. */
 const DEFINITIONS = [
-  'src/api/deprecated-client.ts',
   'src/vault/index.ts',
   'src/vault/kv-mount.ts',
   'src/vault/kv2.ts',
@@ -122,8 +121,6 @@ describe('writes to the KV engine', () => {
 it("writes a hub's policies only through the function that restores revocations", () => {
   const imported = /\b(?:write|delete)Policy\b[^}]*\} from '[./]*(?:src\/)?vault\//
   expect([...TEXTS].flatMap(([file, text]) => (imported.test(text) ? file : [])).sort()).toEqual([
-    // Only exports the functions.
-    'src/api/deprecated-client.ts',
     'src/core/apply/write-policy.ts',
     // These write policies to which `revoke` never adds a block.
     'src/features/cluster/keys/administrator.ts',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { sensitive } from '../base/sensitive/index.ts'
 import type { Connection } from './connection.ts'
-import { formatConnectionJson, parseConnectionJson } from './connection-json.ts'
+import { parseConnectionJson } from './connection-json.ts'
 
 const parse = (json: string): Connection => parseConnectionJson('x', sensitive(json))
 
@@ -66,18 +66,4 @@ describe('parseConnectionJson', () => {
       expect.objectContaining({ code, message: expect.not.stringContaining('planted') as string }),
     )
   })
-})
-
-it('writes JSON that round-trips', () => {
-  const connection: Connection = {
-    connId: 'x',
-    connType: 'http',
-    password: sensitive('p'),
-    port: 1,
-    extra: sensitive({ a: { b: 1 } }),
-    login: '',
-  }
-  const json = formatConnectionJson(connection).reveal()
-  expect(json).toBe('{"conn_type":"http","login":"","password":"p","port":1,"extra":{"a":{"b":1}}}')
-  expect(formatConnectionJson(parse(json)).reveal()).toBe(json)
 })

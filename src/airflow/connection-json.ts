@@ -1,5 +1,5 @@
 /**
- * Parses and formats connections as JSON, the format used by `AIRFLOW_CONN_*` variables, `--conn-json` and secrets in
+ * Parses connections from JSON, the format used by `AIRFLOW_CONN_*` variables, `--conn-json` and secrets in
  * Vault. Parsing follows `Connection.from_json` in Airflow 2.11.2 and 3.4.1: the type is normalised, a string port
  * becomes a number, and `extra` may be an object or a JSON string. A `uri`, with an optional description, may replace
  * the other fields.
@@ -19,7 +19,6 @@ import {
   pythonInt,
 } from './connection.ts'
 import { AirflowFormatError } from './errors.ts'
-import { storedConnection } from './stored.ts'
 import { parseUnambiguousUri } from './uri.ts'
 
 /**
@@ -68,11 +67,6 @@ function inUri(connId: string, record: JsonObject): Connection {
     throw refused(connId, 'has both a uri and other fields, but Airflow accepts only one or the other')
   }
   return { ...parseUnambiguousUri(connId, sensitive(uri)), description: textOf(connId, record, 'description') }
-}
-
-/** Formats a connection as JSON, with the same keys that are stored in Vault. */
-export function formatConnectionJson(connection: Connection): Sensitive<string> {
-  return storedConnection(connection).map((stored) => JSON.stringify(stored))
 }
 
 function textOf(connId: string, record: JsonObject, field: (typeof CONNECTION_FIELDS)[number]): string | undefined {

@@ -13,7 +13,7 @@ export {
   normalizeConnType,
   normalizedTypeText,
 } from './connection.ts'
-export { formatConnectionJson, parseConnectionJson } from './connection-json.ts'
+export { parseConnectionJson } from './connection-json.ts'
 export { AirflowFormatError } from './errors.ts'
 export { numbersSurvive } from './exact-numbers.ts'
 export { exportedConnection, type ExportedConnection } from './exported.ts'

@@ -24,4 +24,3 @@ export {
   type VaultUsageCode,
   VaultUsageError,
 } from '../vault/index.ts'
-export * from './deprecated-client.ts'

@@ -45,7 +45,7 @@ const READ_ONLY = [
   'why',
 ]
 const RUNS_A_PROGRAM = ['exec', 'run', 'server', 'server test', 'ui']
-const OWN_SESSION = ['cluster login', 'cluster logout', 'login', 'logout']
+const OWN_SESSION = ['login', 'logout']
 
 it('has --dry-run on every command that changes something', () => {
   const lacking = ALL.filter(({ name, options = {} }) => !('--dry-run' in options) && !name.startsWith('import check'))
@@ -65,20 +65,4 @@ it('uses only --overwrite as the flag for overwriting', () => {
   )
   // `cluster renew --force` renews certificates early. It overwrites nothing that a normal renewal would keep.
   expect(visible.filter((one) => /--(?:force|replace|reconfigure)/.test(one))).toEqual(['cluster renew --force'])
-})
-
-it.each([
-  ['backup restore', '--replace', 'overwrite'],
-  ['backup', '--replace-role', 'overwriteRole'],
-  ['rotate', '--replace-role', 'overwriteRole'],
-  ['monitor config', '--force', 'overwrite'],
-  ['airflow config', '--reconfigure', 'overwrite'],
-  ['import env-file', '--check', 'check'],
-  ['sync', '--print-trigger', 'printTrigger'],
-])('still accepts %s %s, but hides it from help', async (words, flag, name) => {
-  let command = await newProgram()
-  for (const word of words.split(' ')) command = command.commands.find((one) => one.name() === word)
-  command.parseOptions([flag])
-  expect(command.opts()[name]).toBe(true)
-  expect(command.helpInformation()).not.toContain(flag)
 })

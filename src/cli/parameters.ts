@@ -1,15 +1,16 @@
 /** Converts a command's option and argument tables into commander objects. */
 import { Argument, type Command, Option } from 'commander'
+import { GLOBAL_OPTIONS } from '../terminal/globals.ts'
 import type { Parameter, ParameterTable } from '../terminal/parameters.ts'
 
 export function optionsOf(table: ParameterTable = {}): Option[] {
-  return entriesOf(table).flatMap(([flags, parameter]) => {
-    const option = optionOf(flags, parameter)
-    if (parameter.alias === undefined) return [option]
-    // Commander has no option aliases, so the alias is added as a separate option that sets the same value.
-    const alias = optionOf(parameter.alias, { ...parameter, hidden: true })
-    return [option, Object.assign(alias, { attributeName: () => option.attributeName() })]
-  })
+  return entriesOf(table).map(([flags, parameter]) => optionOf(flags, parameter))
+}
+
+export function globalOptions(): Option[] {
+  // Commander allows an option two names, so `--env`, the third name of `-e`, is an option that sets the same value.
+  const env = Object.assign(new Option('--env <name>').hideHelp(), { attributeName: () => 'environment' })
+  return [...optionsOf(GLOBAL_OPTIONS), env]
 }
 
 function optionOf(flags: string, parameter: Parameter): Option {

@@ -7,7 +7,7 @@ import { requireUnix } from '../base/system/platform.ts'
 import * as COMMANDS from './commands.ts'
 import type { CommandSpec } from '../terminal/command.ts'
 import { describeFailure, usageError } from '../base/findings/failure.ts'
-import { GLOBAL_OPTIONS, type GlobalOptions } from '../terminal/globals.ts'
+import type { GlobalOptions } from '../terminal/globals.ts'
 import type { Io } from '../terminal/io.ts'
 import { shellQuote } from '../base/text/shell-quote.ts'
 import { withSelection } from '../base/system/selection.ts'
@@ -15,7 +15,7 @@ import { createScreen } from '../terminal/screen.ts'
 import { addCompletion } from './completion.ts'
 import { formatMainHelp } from './help.ts'
 import { IoCommand } from './io-command.ts'
-import { argumentsOf, optionsOf, missingRequiredOption, unusedOptions } from './parameters.ts'
+import { argumentsOf, globalOptions, optionsOf, missingRequiredOption, unusedOptions } from './parameters.ts'
 import { throwUsageError, unknownCommand } from './usage-errors.ts'
 import { describeInstallation, readVersion } from '../base/system/version.ts'
 
@@ -53,7 +53,7 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
   program.exitOverride((error) => throwUsageError(error, program))
   // Add the global options to the program so that `plenum --hub DIR plan` works. They are also added to each command,
   // for shell completion.
-  for (const option of optionsOf(GLOBAL_OPTIONS)) program.addOption(option)
+  for (const option of globalOptions()) program.addOption(option)
   for (const spec of only === undefined ? Object.values(COMMANDS) : [only])
     addCommand(program, spec, 'plenum', { argv, io, finish })
   program.helpCommand(true)
@@ -69,7 +69,7 @@ export async function buildProgram(argv: readonly string[], io: Io, finish: Fini
  * for the main help, for completion and for an unknown command, which need all of them.
  */
 function chosenCommand(argv: readonly string[]): CommandSpec | undefined {
-  const globals = optionsOf(GLOBAL_OPTIONS)
+  const globals = globalOptions()
   for (let at = 0; at < argv.length; at += 1) {
     const word = argv[at] ?? ''
     const option = globals.find(({ short, long }) => word === short || word === long)
@@ -90,7 +90,7 @@ function chosenCommand(argv: readonly string[]): CommandSpec | undefined {
 export function rejectStrayFlags(program: Command, args: readonly string[]): void {
   const probe = new Command().option('-V, --version').option('-h, --help')
   probe.configureOutput({ outputError: () => undefined }).exitOverride((error) => throwUsageError(error, program))
-  for (const option of optionsOf(GLOBAL_OPTIONS)) probe.addOption(option)
+  for (const option of globalOptions()) probe.addOption(option)
   const { operands, unknown } = probe.parseOptions([...args])
   const { version = false, help = false } = probe.opts<{ version?: boolean; help?: boolean }>()
   const isHelpCommand = operands[0] === 'help'
@@ -153,7 +153,7 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
  * remove them from shell completion.
  */
 function addGlobalOptions(command: Command): void {
-  const options = optionsOf(GLOBAL_OPTIONS)
+  const options = globalOptions()
   for (const option of options) command.addOption(option)
   command
     .configureHelp({

@@ -4,7 +4,7 @@ import type { ValuesOf } from './parameters.ts'
 
 export const GLOBAL_OPTIONS = {
   '--hub <dir>': 'folder with plenum.yaml (default: search upwards)',
-  '-e, --environment <name>': { help: 'environment to use (alias: --env)', default: 'dev', alias: '--env <name>' },
+  '-e, --environment <name>': { help: 'environment to use (alias: --env)', default: 'dev' },
   '--trust': "trust the servers and commands in this folder's files",
   '--json': 'print the result as JSON',
   '--no-color': 'disable colors',

@@ -23,8 +23,6 @@ export interface Parameter {
   readonly needs?: string
   readonly implies?: Readonly<Record<string, true>>
   readonly hidden?: true
-  /** Another name for the option, such as its name in an earlier release. It is hidden from help. */
-  readonly alias?: string
   /** The heading that help lists the option under. Defaults to `Options`. */
   readonly group?: string
 }
@@ -35,14 +33,13 @@ export interface Parameter {
  */
 export type ParameterTable = Readonly<Record<string, string | Parameter>>
 
-/** Returns a copy of `table` in which every option has these settings. */
-export function withAll<const T extends ParameterTable>(settings: Pick<Parameter, 'group' | 'hidden'>, table: T): T {
+/** Returns a copy of `table` whose options are listed under the heading `group`. */
+export function inGroup<const T extends ParameterTable>(group: string, table: T): T {
   const entries = Object.entries(table).map(([flags, one]) => [
     flags,
-    { ...(typeof one === 'string' ? { help: one } : one), ...settings },
+    { ...(typeof one === 'string' ? { help: one } : one), group },
   ])
-  // The cast is safe: `T` is used only for the types of the parsed values, and neither `group` nor `hidden` affects
-  // those types.
+  // The cast is safe: `T` is used only for the types of the parsed values, which `group` does not affect.
   return Object.fromEntries(entries) as T
 }
 

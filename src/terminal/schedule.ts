@@ -49,9 +49,8 @@ export function scheduleOptions(usual: Period = 'day') {
  * The `--overwrite-role` option. It applies to commands that can run as a CronJob and log in with a Kubernetes service
  * account.
  */
-export const REPLACE_ROLE = {
+export const OVERWRITE_ROLE = {
   '--overwrite-role': {
-    alias: '--replace-role',
     help: "for a CronJob: change the namespace or audience of the job's Vault role; LOCKS OUT the job that is already installed",
     needs: 'namespace',
   },
@@ -68,7 +67,7 @@ export const SERVICE_DRY_RUN = {
   '--dry-run': { help: 'with --schedule: show what would be written without writing it', needs: 'schedule' },
 } as const
 
-const OWN_FLAG = /^--(?:(?:overwrite|replace)-role|dry-run)$/
+const OWN_FLAG = /^--(?:overwrite-role|dry-run)$/
 const OWN_OPTION = /^--(?:schedule|every|image|namespace)$/
 
 function withoutSchedule(args: readonly string[]): string[] {

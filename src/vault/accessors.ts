@@ -74,18 +74,8 @@ async function lookUp(client: VaultClient, accessor: string, signal?: AbortSigna
 }
 
 /** Lists the accessors of all service tokens in Vault. Requires `sudo`. */
-export function listAccessors(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
+function listAccessors(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
   return requestKeys(client, 'auth/token/accessors', signal)
-}
-
-/** Returns a token's policies, or an empty list if the token has expired or been revoked. */
-export async function policiesOfAccessor(
-  client: VaultClient,
-  accessor: string,
-  signal?: AbortSignal,
-): Promise<string[]> {
-  const reply = await requestByAccessor(client, 'lookup', accessor, { signal })
-  return reply?.body.at('data').at('policies').optional()?.strings() ?? []
 }
 
 /** Revokes a token and its children. Does nothing if the token has already expired or been revoked. */

@@ -78,9 +78,9 @@ export {
   writeCustomMetadata,
 } from './kv2.ts'
 export { writeSecret } from './kv2-mount.ts'
-export { readVersions, writeSecretSettings } from './kv2-history.ts'
+export { readVersions } from './kv2-history.ts'
 export type { SecretSettings } from './kv2-settings.ts'
-export { listSecretVersions, patchSecret, readSubkeys } from './kv2-no-read.ts'
+export { listSecretVersions, readSubkeys } from './kv2-no-read.ts'
 export { againAfterLostAnswer, isLostAnswer } from './lost-response.ts'
 export {
   type AppRoleCredentials,
@@ -153,4 +153,4 @@ export {
 } from './userpass.ts'
 export type { VaultRequester } from './requester.ts'
 export { wrapData, type Wrapped } from './wrapping.ts'
-export { listAccessors, listTokens, type StoredToken, policiesOfAccessor, revokeAccessor } from './accessors.ts'
+export { listTokens, type StoredToken, revokeAccessor } from './accessors.ts'

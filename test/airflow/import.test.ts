@@ -46,7 +46,7 @@ interface Populated {
 interface Moved extends Populated {
   readonly imported: Ran
   readonly lookUps: readonly LookUp[]
-  /** The results of running `--check` after the import, and of repeating the import. */
+  /** The results of running `import check` after the import, and of repeating the import. */
   readonly checked: Ran
   readonly again: Ran
   /** The contents of plenum.yaml after the first and second import. */
@@ -71,14 +71,14 @@ async function move({ line, kind, way }: Case, server: DatabaseServer): Promise<
     home: ['--airflow-home', home],
     dsn: ['--fernet-key-file', keys],
   }
-  const imports = (...more: string[]): Promise<Ran> =>
+  const imports = (command: string, ...more: string[]): Promise<Ran> =>
     hub.plenum(
-      ['import', 'airflow-db', ...source[way], '--port', '0', ...more],
+      [...command.split(' '), 'airflow-db', ...source[way], '--port', '0', ...more],
       way === 'dsn' ? { PLENUM_IMPORT_DSN: dsn } : {},
     )
   const declaration = (): string => readFileSync(join(hub.folder, 'plenum.yaml'), 'utf8')
   const begin = performance.now()
-  const imported = await imports('--yes')
+  const imported = await imports('import', '--yes')
   say(`Airflow ${line} on ${kind}: moved in ${seconds(begin)}`)
   if (imported.status !== 0) throw new Error(`plenum import: ${`${imported.out}\n${imported.errors}`.slice(-4000)}`)
   await hub.up()
@@ -86,8 +86,8 @@ async function move({ line, kind, way }: Case, server: DatabaseServer): Promise<
     const asked = { connections: [...CONNECTION_IDS, ...defaults], variables: VARIABLE_KEYS }
     const lookUps = await lookUpBoth(line, asked, { home, sourced: hub.settings })
     const first = declaration()
-    const checked = await imports('--check')
-    const again = await imports('--yes')
+    const checked = await imports('import check')
+    const again = await imports('import', '--yes')
     return { types, defaults, imported, lookUps, checked, again, declared: [first, declaration()] }
   } finally {
     await hub.down()
@@ -139,7 +139,7 @@ describe.each(CASES)('Airflow $line on $kind, located by $way', (one) => {
     expect(found.filter((lookUp) => (lookUp.from === 'database') === (lookUp.found === null))).toEqual([])
   })
 
-  it('`--check` still succeeds, and a second import changes nothing', ({ skip }) => {
+  it('`import check` still succeeds, and a second import changes nothing', ({ skip }) => {
     const { checked, again, declared } = movedOr(skip)
     expect(checked.status, checked.errors.slice(-2000)).toBe(0)
     expect(again.status, again.errors.slice(-2000)).toBe(0)

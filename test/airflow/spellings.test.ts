@@ -25,8 +25,8 @@ beforeAll(async () => {
     join(work, 'dags/arrivals.py'),
     'Variable.get("TIDE_TABLE"), Variable.get("tide_table"), Connection.get("PILOT_DB")\n',
   )
-  for (const how of [[], ['--finish', 'remove']]) {
-    const ran = await hub.plenum(['import', 'env-file', env, ...how, '--port', '0', '--yes'])
+  for (const how of [['env-file'], ['finish', 'env-file', '--remove']]) {
+    const ran = await hub.plenum(['import', ...how, env, '--port', '0', '--yes'])
     expect(ran.status, ran.errors).toBe(0)
   }
   await hub.up()

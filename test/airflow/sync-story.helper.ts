@@ -96,7 +96,7 @@ export async function followByTrigger(
   server: DatabaseServer,
   [rest, commands]: readonly [Editor, Editor],
 ): Promise<void> {
-  const printed = await airflow.sync('--print-trigger')
+  const printed = await airflow.sync('trigger')
   expect(printed.status, printed.errors).toBe(0)
   await server.query?.(DATABASE, printed.out)
   const first = variable('first', 'of the pass at the start')

@@ -175,7 +175,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     },
   )
 
-  it('deletes nothing after a reset until --delete-gone is passed, and --undelete restores the entries', async () => {
+  it('deletes nothing after a reset until --delete-gone is passed, and undelete restores the entries', async () => {
     const one = connection('before_reset', { password: 'password-before-reset' })
     await commands.create(one)
     airflow.follow(...OFTEN)
@@ -192,7 +192,7 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     expect([stopped.status, set]).toEqual([1, expect.stringMatching(/^[\da-f]{8}$/)])
     expect((await airflow.sync('--once', '--delete-gone', set)).status).toBe(0)
     await airflow.leave(one, broker, desk2Described, feed2)
-    const back = await airflow.sync('--undelete', '--yes')
+    const back = await airflow.sync('undelete', '--yes')
     expect(back.status, back.errors).toBe(0)
     expect((await airflow.sync('--once')).status).toBe(0)
     await airflow.arrive(one, broker, desk2Described, feed2)

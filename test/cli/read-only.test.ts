@@ -32,8 +32,8 @@ function filesOf({ hub }: Place): Map<string, string> {
 
 const LOOKS: readonly (readonly [string, readonly string[], RegExp])[] = [
   ['import --dry-run', ['import', 'env-file', '.env', '--dry-run'], /nothing was changed/],
-  ['import --check', ['import', 'env-file', '.env', '--check'], /no credentials for role/],
-  ['import --undo --list', ['import', 'env-file', '.env', '--undo', '--list'], /plenum/],
+  ['import check', ['import', 'check', 'env-file', '.env'], /no credentials for role/],
+  ['import undo list', ['import', 'undo', 'list'], /plenum/],
 ]
 
 describe('without a store', () => {
@@ -76,21 +76,21 @@ describe('a store whose server is not running', () => {
     )
     const before = filesOf(place)
     const look = (...args: string[]) =>
-      plenum(place, ['import', 'env-file', '.env', '--project', 'trading', '--port', taken, ...args])
-    expect(await look('--dry-run', '-q')).toEqual({
+      plenum(place, ['import', ...args, '.env', '--project', 'trading', '--port', taken])
+    expect(await look('env-file', '--dry-run', '-q')).toEqual({
       status: 0,
       stdout: expect.stringMatching(/^no changes/),
       stderr: '',
     })
-    // --check prints the result of the comparison, not the import plan.
+    // `import check` prints the result of the comparison, not the import plan.
     const arrived = '1 of 1 entry read back from Vault, identical to the source\n'
-    expect(await look('--check')).toEqual({ status: 0, stdout: '', stderr: arrived })
+    expect(await look('check', 'env-file')).toEqual({ status: 0, stdout: '', stderr: arrived })
     const after = filesOf(place)
     const changed = [...after].flatMap(([path, text]) => (before.get(path) === text ? [] : [path]))
     expect(changed).toEqual([join(place.data, 'audit.log')])
     expect(after.size).toBe(before.size)
     writeFileSync(join(place.hub, '.env'), 'TRADING_KEY=planted-other\n')
-    const differs = await look('--check')
+    const differs = await look('check', 'env-file')
     expect([differs.status, differs.stderr]).toEqual([
       1,
       expect.stringMatching(/^x secret +trading\/env +differs from the source: TRADING_KEY$/m),

@@ -10,16 +10,36 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { listCredentials } from '../../src/core/credentials/inventory.ts'
 import { timerRoles } from '../../src/core/credentials/timer-roles.ts'
+import { isAllWell } from '../../src/core/reconcile/up-report.ts'
 import { connect } from '../../src/core/runtime/connect.ts'
 import { endpointOf } from '../../src/core/runtime/endpoint.ts'
 import { reopenHub } from '../../src/core/runtime/open-hub.ts'
 import { saveSession } from '../../src/core/runtime/saved-session.ts'
 import { asBackup } from '../../src/features/backup/snapshot.ts'
 import { signedIn } from '../../src/features/ci/sign-in.ts'
+import { clusterStatus } from '../../src/features/cluster/keys/status.ts'
+import { renewCredentials } from '../../src/features/credentials/renew.ts'
+import { retireCredentials } from '../../src/features/credentials/retire.ts'
+import { explainLookUp } from '../../src/features/entries/why.ts'
+import { bringUpThere } from '../../src/features/lifecycle/up.ts'
+import { Monitor } from '../../src/features/monitor/monitor.ts'
+import { followDatabase, syncOnce } from '../../src/features/sync/sync.ts'
+import { undeleteSynced } from '../../src/features/sync/undelete.ts'
 import { withLogin } from '../../src/features/ui/login.ts'
 import { accessOf, roleOf } from '../../src/hub/index.ts'
-import * as plenum from '../../src/api/index.ts'
+import {
+  applyHub,
+  bringUpHere,
+  importSource,
+  isImported,
+  isVerified,
+  openHub,
+  planHub,
+  silent,
+  verifyOpenHub,
+} from '../../src/api/index.ts'
 import { startTestServer } from '../../src/api/testing.ts'
 import { lookupSelf, openSecrets, sensitive } from '../../src/vault/index.ts'
 import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
@@ -27,7 +47,7 @@ import { field, openTarget } from '../support/target.helper.ts'
 import { withEveryLogin } from '../support/every-login.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-connect-'))
-const HOW = { observer: plenum.silent, signal: new AbortController().signal, approve: async () => true }
+const HOW = { observer: silent, signal: new AbortController().signal, approve: async () => true }
 const OTHER_VAULT = /VAULT_ADDR (?:points to a Vault that does not belong|issued .*: it is a different Vault)/
 const UNKNOWN_VAULT = /cannot confirm that VAULT_ADDR/
 
@@ -69,13 +89,13 @@ let original, folder, name
 let login
 
 const open = (variables = {}, environment = 'prod') =>
-  plenum.openHub(
+  openHub(
     {
       hub: folder,
       environment,
       processEnv: { HOME: join(folder, 'home'), VAULT_MAX_RETRIES: '0', ...login, ...variables },
     },
-    plenum.silent,
+    silent,
   )
 const credentials = (role = '', file = '') => join(folder, '.plenum/credentials/prod', role, file)
 const secretIdOf = (role) =>
@@ -90,8 +110,8 @@ async function issue(role) {
 }
 
 async function up(hub) {
-  const report = await plenum.bringUpThere(hub, await endpointOf(hub), HOW)
-  expect(plenum.isAllWell(report)).toBe(true)
+  const report = await bringUpThere(hub, await endpointOf(hub), HOW)
+  expect(isAllWell(report)).toBe(true)
 }
 
 /** Removes the cluster ID from the credential folders, to simulate an older release. */
@@ -154,7 +174,7 @@ projects:
     for (const [file, text] of Object.entries(await issue(role.name)))
       writeFileSync(credentials(role.short, file), text)
   }
-  await plenum.renewCredentials(hub, HOW)
+  await renewCredentials(hub, HOW)
 })
 
 beforeEach(() => {
@@ -197,8 +217,8 @@ function throwIf(problems) {
 
 /** Each row has an operation, the role that it logs in as, and a function that runs it and rejects on failure. */
 const OPERATIONS = [
-  ['verify', 'airflow', async (hub) => expect(plenum.isVerified(await plenum.verifyOpenHub(hub, HOW))).toBe(true)],
-  ['sync --once', 'sync', (hub) => plenum.syncOnce(hub, syncCall(hub))],
+  ['verify', 'airflow', async (hub) => expect(isVerified(await verifyOpenHub(hub, HOW))).toBe(true)],
+  ['sync --once', 'sync', (hub) => syncOnce(hub, syncCall(hub))],
   [
     'sync',
     'sync',
@@ -206,15 +226,15 @@ const OPERATIONS = [
       const stop = new AbortController()
       const onStart = async () => async () => undefined
       const call = { ...syncCall(hub), intervalMs: 1000, signal: stop.signal, onStart, onEvent: () => stop.abort() }
-      return plenum.followDatabase(hub, call)
+      return followDatabase(hub, call)
     },
   ],
-  ['sync undelete', 'declared', (hub) => plenum.undeleteSynced(hub, { ...HOW, pass: 'last', isDryRun: false })],
+  ['sync undelete', 'declared', (hub) => undeleteSynced(hub, { ...HOW, pass: 'last', isDryRun: false })],
   [
     'why',
     'airflow',
     async (hub) => {
-      const explained = await plenum.explainLookUp(hub, 'variable:tier', HOW)
+      const explained = await explainLookUp(hub, 'variable:tier', HOW)
       throwIf(explained.steps.some(({ status }) => status === 'failed') ? [explained] : [])
     },
   ],
@@ -224,7 +244,7 @@ const OPERATIONS = [
     async (hub) => {
       writeFileSync(join(folder, 'old.env'), 'AIRFLOW_VAR_IMPORTED_TOKEN=planted-by-import\n')
       const options = { hub: folder, environment: 'prod', processEnv: hub.env.all(), project: ['shop'] }
-      const { outcome } = await plenum.importSource({
+      const { outcome } = await importSource({
         ...HOW,
         source: 'env-file',
         paths: [join(folder, 'old.env')],
@@ -233,29 +253,29 @@ const OPERATIONS = [
       onTestFinished(
         async () => void (await target.request('DELETE', `${name}/metadata/airflow/variables/imported_token`)),
       )
-      expect(plenum.isImported(outcome)).toBe(true)
+      expect(isImported(outcome)).toBe(true)
     },
   ],
   ['backup', 'backup', (hub) => asBackup(hub, HOW, ({ client }) => lookupSelf(client))],
-  ['credentials', 'renew', (hub) => plenum.listCredentials(hub, HOW)],
-  ['credentials renew', 'renew', (hub) => plenum.renewCredentials(hub, HOW)],
-  ['credentials retire', 'declared', (hub) => plenum.retireCredentials(hub, [], HOW)],
+  ['credentials', 'renew', (hub) => listCredentials(hub, HOW)],
+  ['credentials renew', 'renew', (hub) => renewCredentials(hub, HOW)],
+  ['credentials retire', 'declared', (hub) => retireCredentials(hub, [], HOW)],
   [
     'cluster status',
     'renew',
-    async (hub) => throwIf((await plenum.clusterStatus(hub, HOW)).errors.filter(({ code }) => code === 'call-wrong')),
+    async (hub) => throwIf((await clusterStatus(hub, HOW)).errors.filter(({ code }) => code === 'call-wrong')),
   ],
   [
     'monitor',
     'monitor',
     async (hub) => {
       const skip = ['seal', 'audit', 'drift', 'rotations', 'backup', 'review', 'members']
-      const monitor = new plenum.Monitor(hub, { ...HOW, interval: 1000, fullEvery: 1000, window: 1000, skip })
+      const monitor = new Monitor(hub, { ...HOW, interval: 1000, fullEvery: 1000, window: 1000, skip })
       const firing = await monitor.once()
       throwIf(/^plenum_check_ok\S* 0$/m.test(monitor.metrics()) ? firing : [])
     },
   ],
-  ['plan', 'declared', (hub) => plenum.planHub(hub, HOW)],
+  ['plan', 'declared', (hub) => planHub(hub, HOW)],
   ['up', 'declared', up],
   ['ui', 'declared', (hub) => withLogin({ hub, server: undefined }, HOW.signal, async () => undefined)],
   [
@@ -297,8 +317,7 @@ describe.each(OPERATIONS)('%s', (_, role, run) => {
   })
 })
 
-const verify = async (variables, environment) =>
-  plenum.isVerified(await plenum.verifyOpenHub(open(variables, environment), HOW))
+const verify = async (variables, environment) => isVerified(await verifyOpenHub(open(variables, environment), HOW))
 
 describe('with no recorded cluster ID and an unreachable declared address', () => {
   beforeEach(() => {
@@ -310,7 +329,7 @@ describe('with no recorded cluster ID and an unreachable declared address', () =
     expect(await verify({ VAULT_ADDR: second.address })).toBe(true)
     const hub = open({ VAULT_ADDR: second.address })
     await using(connect(hub, { as: 'sync', endpoint: await endpointOf(hub) }), lookupSelf)
-    await plenum.planHub(hub, HOW)
+    await planHub(hub, HOW)
     const sent = [secretIdOf('airflow'), secretIdOf('sync'), login.HUB_SECRET_ID]
     expect(sent.map((secret) => second.received.includes(secret))).toEqual([true, true, true])
   })
@@ -401,13 +420,13 @@ describe('the server identity check', () => {
     onTestFinished(() => port.close())
     const before = storedSecrets()
     const moved = open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() })
-    await plenum.applyHub(moved, { ...HOW, claim: async () => true })
+    await applyHub(moved, { ...HOW, claim: async () => true })
     await up(moved)
     // `up` has replaced the clients' credentials, but not the timers' credentials.
     await expect(
-      plenum.listCredentials(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }), HOW),
+      listCredentials(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }), HOW),
     ).rejects.toThrow(OTHER_VAULT)
-    await expect(plenum.planHub(open({ VAULT_ADDR: port.address }), HOW)).rejects.toThrow(OTHER_VAULT)
+    await expect(planHub(open({ VAULT_ADDR: port.address }), HOW)).rejects.toThrow(OTHER_VAULT)
     expect([...before, login.HUB_SECRET_ID].filter((secret) => port.received.includes(secret))).toHaveLength(0)
   })
 
@@ -419,14 +438,14 @@ describe('the server identity check', () => {
       const staging = `environments:\n  staging: { vault: { address: "${address}" } }`
       writeFileSync(file, readFileSync(file, 'utf8').replace('environments:', staging))
       const shell = { VAULT_ADDR: unrelated.address, VAULT_TOKEN: stranger.rootToken.reveal() }
-      await expect(plenum.applyHub(open(shell), HOW)).rejects.toThrow(OTHER_VAULT)
+      await expect(applyHub(open(shell), HOW)).rejects.toThrow(OTHER_VAULT)
       expect(unrelated.received).not.toMatch(/^(?:POST|PUT) /m)
-      expect((await plenum.planHub(open(shell, 'staging'), HOW)).changes).not.toEqual([])
+      expect((await planHub(open(shell, 'staging'), HOW)).changes).not.toEqual([])
     },
   )
 
   it("refuses to set up prod on dev's embedded server, with dev's token", async () => {
-    const started = await plenum.bringUpHere(open({}, 'dev'), 0, HOW)
+    const started = await bringUpHere(open({}, 'dev'), 0, HOW)
     onTestFinished(() => started.close())
     const port = await forward((await endpointOf(open({}, 'dev'))).address)
     onTestFinished(() => port.close())
@@ -437,7 +456,7 @@ describe('the server identity check', () => {
   })
 
   it("keeps the address of a port-forward out of Airflow's renewed files", async () => {
-    await plenum.renewCredentials(open({ VAULT_ADDR: second.address, VAULT_TOKEN: target.token }), {
+    await renewCredentials(open({ VAULT_ADDR: second.address, VAULT_TOKEN: target.token }), {
       ...HOW,
       roles: ['airflow'],
     })
@@ -458,7 +477,7 @@ describe('the server identity check', () => {
   it('protects a token that plenum.yaml declares', async () => {
     const file = join(folder, 'plenum.yaml')
     writeFileSync(file, readFileSync(file, 'utf8').replace(/auth: .*/, 'auth: { token: { env: HUB_TOKEN } }'))
-    const plan = (address) => plenum.planHub(open({ VAULT_ADDR: address, HUB_TOKEN: target.token }), HOW)
+    const plan = (address) => planHub(open({ VAULT_ADDR: address, HUB_TOKEN: target.token }), HOW)
     await expect(plan(unrelated.address)).rejects.toThrow(OTHER_VAULT)
     expectNothingSent(unrelated)
     await plan(second.address)
@@ -476,25 +495,25 @@ describe('the server identity check', () => {
 
   it('sends a saved session only to its own address', async () => {
     saveSession(open(), await endpointOf(open()), { token: sensitive(target.token), expiresAt: Date.now() + 60_000 })
-    await expect(plenum.planHub(open({ VAULT_ADDR: unrelated.address }), HOW)).rejects.toThrow(OTHER_VAULT)
+    await expect(planHub(open({ VAULT_ADDR: unrelated.address }), HOW)).rejects.toThrow(OTHER_VAULT)
     expectNothingSent(unrelated)
   })
 
   it('recognises the embedded server at another address, and sends its credentials to no other server', async () => {
-    const started = await plenum.bringUpHere(open({}, 'dev'), 0, HOW)
+    const started = await bringUpHere(open({}, 'dev'), 0, HOW)
     onTestFinished(() => started.close())
     const port = await forward((await endpointOf(open({}, 'dev'))).address)
     onTestFinished(() => port.close())
     expect(await verify({ VAULT_ADDR: port.address }, 'dev')).toBe(true)
     await expect(verify({ VAULT_ADDR: unrelated.address }, 'dev')).rejects.toThrow(OTHER_VAULT)
-    await expect(plenum.planHub(open({ VAULT_ADDR: unrelated.address }, 'dev'), HOW)).rejects.toMatchObject({
+    await expect(planHub(open({ VAULT_ADDR: unrelated.address }, 'dev'), HOW)).rejects.toMatchObject({
       code: 'token-missing',
     })
     expectNothingSent(unrelated)
   })
 
   it('does not send the credentials of a stopped embedded server to any server', async () => {
-    await (await plenum.bringUpHere(open({}, 'dev'), 0, HOW)).close()
+    await (await bringUpHere(open({}, 'dev'), 0, HOW)).close()
     await expect(verify({ VAULT_ADDR: unrelated.address }, 'dev')).rejects.toThrow(UNKNOWN_VAULT)
     expect(unrelated.received).not.toContain('login')
   })
@@ -544,7 +563,7 @@ it('reads ~/.vault-token from the HOME that the hub was opened with, even after 
   const hub = open()
   writeFileSync(file, readFileSync(file, 'utf8').replace(/auth: .*/, ''))
   writeFileSync(join(folder, 'home/.vault-token'), target.token)
-  await plenum.planHub(reopenHub(hub, 'required'), HOW)
+  await planHub(reopenHub(hub, 'required'), HOW)
   expect(declared.received.includes(target.token)).toBe(true)
 })
 

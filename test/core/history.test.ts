@@ -7,8 +7,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { restoreHistory } from '../../src/features/backup/restore-history.ts'
-import * as plenum from '../../src/api/index.ts'
+import { applyHub, importSource, isImported, openHub, sensitive, silent } from '../../src/api/index.ts'
 import { startTestServer } from '../../src/api/testing.ts'
+import { renameEntry } from '../../src/features/entries/rename.ts'
+import { promote } from '../../src/features/promote/promote.ts'
 import { readSecretVersions, readVersions, saveSnapshot, sealStatus, VaultClient } from '../../src/vault/index.ts'
 import { CANARY, clean } from '../support/entries.helper.ts'
 import { field, openTarget } from '../support/target.helper.ts'
@@ -61,11 +63,11 @@ projects:
   }
 
   open(environment = 'main') {
-    return plenum.openHub({ hub: this.folder, environment }, plenum.silent, 'unchecked')
+    return openHub({ hub: this.folder, environment }, silent, 'unchecked')
   }
 
   async apply(teams, options = {}) {
-    const { applied } = await plenum.applyHub(this.declare(teams).open(), { ...this.how, ...options })
+    const { applied } = await applyHub(this.declare(teams).open(), { ...this.how, ...options })
     if (applied?.notDone.length > 0) throw new Error(applied.notDone.map(({ text }) => text).join())
   }
 
@@ -111,7 +113,7 @@ const WAYS = [
     refuses: 'ci',
     resumes: true,
     async copy(hub) {
-      const { failed } = await plenum.promote(hub.open('other'), hub.open(), hub.how)
+      const { failed } = await promote(hub.open('other'), hub.open(), hub.how)
       if (failed.length > 0) throw new Error(failed[0].message)
     },
   },
@@ -121,7 +123,7 @@ const WAYS = [
     to: 'project_shop_w',
     reports: 'edit-shop',
     async copy(hub) {
-      const renamed = await plenum.renameEntry(hub.open(), ID, 'project_shop_w', hub.how)
+      const renamed = await renameEntry(hub.open(), ID, 'project_shop_w', hub.how)
       expect(renamed).toMatchObject({ status: 'saved', unfinished: [] })
     },
   },
@@ -155,8 +157,8 @@ const WAYS = [
         withVersions,
       }
       const options = { hub: hub.folder, environment: 'main', variablesPath: 'airflow/variables', ...source }
-      const { outcome } = await plenum.importSource({ source: 'vault', paths: [], options, ...hub.how })
-      expect(plenum.isImported(outcome), 'not imported').toBe(true)
+      const { outcome } = await importSource({ source: 'vault', paths: [], options, ...hub.how })
+      expect(isImported(outcome), 'not imported').toBe(true)
     },
   },
   {
@@ -170,7 +172,7 @@ const WAYS = [
       const origin = (await sealStatus(other.client)).clusterId
       const backup = { name: 'backup', server: 'plenum', origin, seal: { type: 'shamir', threshold: 1 } }
       const fetched = { backup, snapshot: await saveSnapshot(other.client) }
-      const shares = [plenum.sensitive(other.unsealKey.toString('hex'))]
+      const shares = [sensitive(other.unsealKey.toString('hex'))]
       const place = hub.open().hub.folder
       const { outcome } = await restoreHistory(hub.open(), fetched, ID, { ...hub.how, shares, place })
       expect(outcome).toBe('restored')
@@ -327,7 +329,7 @@ describe('the move to teams: apart', () => {
     const hub = await hubWith('main', 15, SETTINGS)
     await hub.signIn('ci')
     // The pipeline does not write the teams' roles. The operator applies those.
-    const { applied } = await plenum.applyHub(hub.declare('moving').open(), hub.how)
+    const { applied } = await applyHub(hub.declare('moving').open(), hub.how)
     expect(applied.notDone.filter(({ address }) => address.startsWith('variable:'))).toEqual([])
     expect(applied.done).toContainEqual(expect.objectContaining({ loss: expect.stringMatching(LOSS) }))
     expect(losses(hub)).toEqual([expect.stringMatching(LOSS)])
@@ -344,9 +346,9 @@ describe('the move to teams: apart', () => {
 describe('rename', () => {
   it('does not inherit the settings that a deleted entry left at the new path', async () => {
     const hub = await hubWith('main', 2, SETTINGS)
-    await plenum.renameEntry(hub.open(), ID, 'project_shop_w', hub.how)
+    await renameEntry(hub.open(), ID, 'project_shop_w', hub.how)
     await hub.post(target.client, 'metadata', 'project_shop_w', { cas_required: false, delete_version_after: '0s' })
-    await plenum.renameEntry(hub.open(), 'project_shop_w', ID, hub.how)
+    await renameEntry(hub.open(), 'project_shop_w', ID, hub.how)
     expect((await hub.stored(ID)).settings).toEqual({ maxVersions: 20 })
   })
 })

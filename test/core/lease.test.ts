@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { withLease } from '../../src/core/lease/lease.ts'
 import { withVault } from '../../src/core/runtime/with-vault.ts'
-import * as plenum from '../../src/api/index.ts'
+import { applyHub, silent } from '../../src/api/index.ts'
+import { renameEntry } from '../../src/features/entries/rename.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
 import { withoutIndexRules } from '../../src/hub/access/index-rules.ts'
 import { readPolicy, VaultClient, writePolicy } from '../../src/vault/index.ts'
@@ -21,7 +22,7 @@ projects:
   cranes: { variables: { region: north } }
   ships: { variables: { flag: blue } }`).apply('prod')
 
-function leased(two, options, work = async (_client) => undefined, observer = plenum.silent) {
+function leased(two, options, work = async (_client) => undefined, observer = silent) {
   const hub = two.open('prod')
   return withVault({
     hub,
@@ -60,7 +61,7 @@ it('names a holder that keeps renewing', async () => {
   const two = await newHub()
   await holdElsewhere(two, 'leases/cranes')
   const observer = onWaiting(() => holdElsewhere(two, 'leases/cranes').then(() => advance(performance, 15_000)))
-  await expect(plenum.renameEntry(two.open('prod'), 'region', 'area', { ...HOW, observer })).rejects.toMatchObject({
+  await expect(renameEntry(two.open('prod'), 'region', 'area', { ...HOW, observer })).rejects.toMatchObject({
     code: 'lease-held',
     message: expect.stringContaining(SAMPLE.holder.who),
   })
@@ -102,9 +103,9 @@ async function stalledApply(meanwhile) {
     }
     return answer
   })
-  await Promise.allSettled([plenum.applyHub(two.open('prod'), HOW)])
+  await Promise.allSettled([applyHub(two.open('prod'), HOW)])
   two.put('plenum.yaml', two.text().replace('first', 'second'))
-  return (await plenum.applyHub(two.open('prod'), HOW)).plan
+  return (await applyHub(two.open('prod'), HOW)).plan
 }
 
 it.each([
@@ -125,7 +126,7 @@ it("keeps one team's pipeline from blocking another's", async () => {
   two.put('plenum.yaml', two.text().replace('blue', 'green'))
   await two.as('ci-ships', async () => {
     const observer = { tell: ({ kind, text }) => expect(kind, text).not.toBe('warning') }
-    const { applied } = await plenum.applyHub(two.open('prod'), { ...HOW, observer, project: 'ships' })
+    const { applied } = await applyHub(two.open('prod'), { ...HOW, observer, project: 'ships' })
     expect(applied.done).toHaveLength(1)
     for (const name of ['lease', 'leases/cranes']) {
       const write = (client) =>
@@ -146,10 +147,10 @@ it('plans and asks again if another command wrote during the confirmation', asyn
   two.put('plenum.yaml', two.text().replace('north', 'south').replace('blue', 'green'))
   const asked = []
   const approve = async ({ changes }) => {
-    if (asked.push(changes.length) === 1) await plenum.applyHub(two.open('prod'), { ...HOW, project: 'ships' })
+    if (asked.push(changes.length) === 1) await applyHub(two.open('prod'), { ...HOW, project: 'ships' })
     return true
   }
-  const { applied } = await plenum.applyHub(two.open('prod'), { ...HOW, approve })
+  const { applied } = await applyHub(two.open('prod'), { ...HOW, approve })
   expect([asked, applied.notDone]).toEqual([[2, 1], []])
 })
 
@@ -158,7 +159,7 @@ it("accepts a team's policy from before the lease, and leaves its upgrade to the
   const name = `plenum-${two.name}-ci-ships`
   await writePolicy(clientOf('prod'), name, withoutIndexRules(await readPolicy(clientOf('prod'), name)))
   two.put('plenum.yaml', two.text().replace('blue', 'green'))
-  const { applied } = await two.as('ci-ships', () => plenum.applyHub(two.open('prod'), { ...HOW, project: 'ships' }))
+  const { applied } = await two.as('ci-ships', () => applyHub(two.open('prod'), { ...HOW, project: 'ships' }))
   expect(applied).toMatchObject({ done: [{ address: 'variable:flag' }], notDone: [] })
   expect(await two.as('ci', () => two.pending('prod'))).toEqual([])
   expect(await two.pending('prod')).toMatchObject([{ address: `policy:${name}`, caution: expect.any(String) }])

@@ -1,7 +1,8 @@
 /** Checks that a generated or prompted value comes back when its entry or field is declared again. */
 import { describe, expect, it } from 'vitest'
+import { renameEntry } from '../../src/features/entries/rename.ts'
 import { accessOf } from '../../src/hub/index.ts'
-import * as plenum from '../../src/api/index.ts'
+import { applyHub, isApplied, sensitive } from '../../src/api/index.ts'
 import { CANARY } from '../support/entries.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
@@ -14,11 +15,11 @@ const DB = 'connections/db'
 
 const declare = (hub, entry) => hub.put('plenum.yaml', hub.text().replace(/connections: .*/, `connections: {${entry}}`))
 const password = async (hub, path = DB) => (await hub.versions('prod', path)).at(-1)?.password
-const apply = (hub, how = {}) => plenum.applyHub(hub.open('prod'), { ...HOW, ...how })
+const apply = (hub, how = {}) => applyHub(hub.open('prod'), { ...HOW, ...how })
 const newHub = (top = '') => new TwoVaults(`\n${top}\nprojects:\n  shop:\n    connections: {}`)
 
 async function through(hub, ...entries) {
-  for (const entry of entries) expect(plenum.isApplied(await apply(declare(hub, entry)))).toBe(true)
+  for (const entry of entries) expect(isApplied(await apply(declare(hub, entry)))).toBe(true)
   return password(hub)
 }
 
@@ -47,7 +48,7 @@ describe('a value that exists only in Vault', () => {
   it('is not asked for again', async () => {
     const prompted = FULL.replace('generate: {}', 'prompt: Password')
     const hub = declare(newHub(), prompted)
-    await apply(hub, { observer: { tell() {}, person: { askSecret: async () => plenum.sensitive(CANARY) } } })
+    await apply(hub, { observer: { tell() {}, person: { askSecret: async () => sensitive(CANARY) } } })
     expect(await through(hub, '', prompted, BARE, prompted)).toBe(CANARY)
   })
 
@@ -79,7 +80,7 @@ describe('a value that exists only in Vault', () => {
         await hub.post('prod', 'destroy', DB, { versions: [2] })
       },
       async renamed(hub) {
-        await plenum.renameEntry(hub.open('prod'), 'db', 'other', HOW)
+        await renameEntry(hub.open('prod'), 'db', 'other', HOW)
         await through(hub, '')
       },
     }),

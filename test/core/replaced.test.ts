@@ -7,8 +7,9 @@ import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { renderPlan } from '../../src/core/plan/index.ts'
 import { recordLeftBehind, RevokedValues } from '../../src/core/replaced/index.ts'
-import { withoutRevokedRules } from '../../src/hub/index.ts'
-import * as plenum from '../../src/api/index.ts'
+import { restoreEntry } from '../../src/features/entries/restore.ts'
+import { accessOf, withoutRevokedRules } from '../../src/hub/index.ts'
+import { applyHub, isApplied, openHub, sensitive, silent } from '../../src/api/index.ts'
 import { CANARY, clean } from '../support/entries.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
@@ -48,10 +49,10 @@ function checkout(hub) {
 async function apply(folder, { project, ...how } = {}) {
   const warnings = []
   const observer = { tell: (event) => clean(event).kind === 'warning' && warnings.push(event) }
-  const hub = plenum.openHub({ hub: folder, environment: 'prod' }, plenum.silent, 'unchecked')
-  const result = clean(await plenum.applyHub(hub, { ...HOW, observer, project, ...how }))
+  const hub = openHub({ hub: folder, environment: 'prod' }, silent, 'unchecked')
+  const result = clean(await applyHub(hub, { ...HOW, observer, project, ...how }))
   const text = renderPlan(result.plan, { paint: PLAIN, all: true, now: 0 })
-  return { ...result.plan, isApplied: plenum.isApplied(result), text, warnings }
+  return { ...result.plan, isApplied: isApplied(result), text, warnings }
 }
 
 const run = (hub, ...args) =>
@@ -97,7 +98,7 @@ describe('a replaced secret', () => {
     const hub = await applied()
     await replace(hub, 'new')
     await hub.apply('prod')
-    await plenum.restoreEntry(hub.open('prod'), 'broker', 1, HOW)
+    await restoreEntry(hub.open('prod'), 'broker', 1, HOW)
     expect((await apply(hub.folder)).isApplied).toBe(true)
     expect(await password(hub, 'follower')).toBe('leaked')
   })
@@ -239,7 +240,7 @@ describe('a revoked secret', () => {
       new RevokedValues(vault).wasLeftBehind(
         { kind: 'connection', id: 'mine', project },
         'broker',
-        new Map([['password', plenum.sensitive(`${CANARY}-leaked`)]]),
+        new Map([['password', sensitive(`${CANARY}-leaked`)]]),
         'password',
       )
     expect([await guess('shop'), await guess('yard')]).toEqual([true, false])
@@ -250,7 +251,7 @@ describe('a revoked secret', () => {
     ['ci-shop', 'shop'],
   ])('only causes a warning for %s, whose policy is from an earlier release', async (role, project) => {
     const hub = await applied(`\nteams: apart${PROJECTS.replace(/ +follower.*\n/, '')}`)
-    for (const [name, text] of plenum.accessOf(hub.open('prod').hub).policies)
+    for (const [name, text] of accessOf(hub.open('prod').hub).policies)
       await clientOf('prod').request('PUT', `sys/policies/acl/${name}`, { body: { policy: withoutRevokedRules(text) } })
     hub.put('.env', envOf({ PASSWORD: 'new' }))
     const { isApplied, warnings } = await hub.as(role, () => apply(hub.folder, { project }))

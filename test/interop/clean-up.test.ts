@@ -1,6 +1,6 @@
 /**
  * Tests that a clean-up removes only values that their client now reads from Vault. After `plenum import folder` and
- * `--finish`, docker compose's own library must give each service the same environment as before, except for Airflow's
+ * `import finish`, docker compose's own library must give each service the same environment as before, except for Airflow's
  * connections and variables.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -129,12 +129,12 @@ describe('after a clean-up, every service still has the variables that it needs'
     }
     const before = await servicesOf(folder)
     await plenum(folder, 'import', 'folder', '.', '--yes', '--port', '0')
-    await plenum(folder, 'import', 'folder', '.', '--finish', '--yes', '--port', '0')
+    await plenum(folder, 'import', 'finish', 'folder', '.', '--yes', '--port', '0')
     const after = await servicesOf(folder)
     expect(after).toEqual(withoutObjects(before))
     expect(Object.values(before).flatMap((one) => Object.keys(one).filter(isForAirflow)).length).toBeGreaterThan(3)
 
-    await plenum(folder, 'import', 'folder', '.', '--undo', '--yes', '--port', '0')
+    await plenum(folder, 'import', 'undo', '--folder', '.', '--yes', '--port', '0')
     expect(await servicesOf(folder)).toEqual(before)
   })
 })

@@ -111,8 +111,8 @@ describe('a CronJob with its own service account', () => {
     expect(other.stderr).toContain('service account name not authorized')
 
     expect(await plenum(`backup ${flags} ${JOB}`)).toMatchObject({ status: 0 })
-    expect(await plenum(`backup ${flags} ${JOB}s --replace-role`)).toMatchObject({ status: 0 })
-    expect(readFileSync(c.at(`schedule/${BACKUP}.yaml`), 'utf8')).not.toContain('--replace-role')
+    expect(await plenum(`backup ${flags} ${JOB}s --overwrite-role`)).toMatchObject({ status: 0 })
+    expect(readFileSync(c.at(`schedule/${BACKUP}.yaml`), 'utf8')).not.toContain('--overwrite-role')
     expect((await runPod(pod, 'backup-pod')).stderr).toMatch(
       /namespace not authorized[^]*was moved, revoked or deleted/,
     )

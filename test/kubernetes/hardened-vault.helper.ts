@@ -1,6 +1,7 @@
 /** Starts an API server, and a hardened Vault that accepts its service accounts. */
 import { readFileSync } from 'node:fs'
-import { hardenCluster, initCluster } from '../../src/api/index.ts'
+import { hardenCluster } from '../../src/features/cluster/keys/harden.ts'
+import { initCluster } from '../../src/features/cluster/keys/init.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { type Cluster, startCluster } from './cluster.helper.ts'
 import { withEveryLogin } from '../support/every-login.helper.ts'

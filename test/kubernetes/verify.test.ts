@@ -197,21 +197,21 @@ it('sets up the auth methods with --setup, and never overwrites a configuration'
   expect((await run(HELM)).stderr).not.toContain('auth/')
 })
 
-it('repairs a deleted binding and outdated keys with --reconfigure, after a confirmation', async () => {
+it('repairs a deleted binding and outdated keys with --overwrite, after a confirmation', async () => {
   await cluster.request('DELETE', '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/plenum-vault-auth')
   const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const body = { jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })] }
   await vault.request('POST', 'auth/own-jwt/config', { body })
   await vault.request('POST', 'auth/admin-jwt/config', { body })
-  const unconfirmed = await run([...HELM, '--setup', '--reconfigure', '--kubectl'])
+  const unconfirmed = await run([...HELM, '--setup', '--overwrite', '--kubectl'])
   expect([unconfirmed.status, unconfirmed.stderr]).toEqual([2, expect.stringContaining('--yes')])
   await expect(logsIn('own')).rejects.toThrow('permission denied')
-  const repaired = await run([...HELM, '--setup', '--reconfigure', '--kubectl', '--yes'])
+  const repaired = await run([...HELM, '--setup', '--overwrite', '--kubectl', '--yes'])
   expect(repaired.status, repaired.said).toBe(0)
   await logsIn('own')
 
   declare('admin')
-  const { stderr } = await run([...HELM, '--reconfigure'])
+  const { stderr } = await run([...HELM, '--overwrite'])
   await runScript(/^# Commands for the Vault administrator[^]*^}$/m.exec(stderr)?.[0])
   await logsIn('admin')
   declare('own')
@@ -297,9 +297,9 @@ it('passes the upgraded release once a pod runs, with every role, and leaves no 
 it('empties the source of an import once the role itself has read the entry', async () => {
   const source = join(place.hub, 'old.env')
   writeFileSync(source, `AIRFLOW_VAR_OLD_KEY=${PASSWORD}\n`)
-  const call = ['import', 'env-file', source, '--project', 'cranes', '--yes', '--kubectl']
-  expect((await run(call)).said).toContain('1 of 1 entry read back from Vault')
-  const finished = await run([...call, '--finish'])
+  const call = ['env-file', source, '--project', 'cranes', '--yes', '--kubectl']
+  expect((await run(['import', ...call])).said).toContain('1 of 1 entry read back from Vault')
+  const finished = await run(['import', 'finish', ...call])
   expect(finished.status, finished.said).toBe(0)
   expect(readFileSync(source, 'utf8')).not.toContain(PASSWORD)
 })

@@ -3,25 +3,22 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { serverConfig } from '../../src/core/cluster/server-config.ts'
+import { listCredentials } from '../../src/core/credentials/inventory.ts'
+import { hardenCluster } from '../../src/features/cluster/keys/harden.ts'
+import { initCluster } from '../../src/features/cluster/keys/init.ts'
 import { type KeyFile, openKeyFiles } from '../../src/features/cluster/keys/key-files.ts'
 import { firstRootToken, newRootToken } from '../../src/features/cluster/keys/root-token.ts'
 import { passwordSession } from '../../src/core/runtime/new-session.ts'
 import { administrator } from '../../src/features/cluster/keys/administrator.ts'
+import { clusterStatus } from '../../src/features/cluster/keys/status.ts'
+import { unsealCluster } from '../../src/features/cluster/keys/unseal.ts'
+import { renewCredentials } from '../../src/features/credentials/renew.ts'
 import { logIn, logOut } from '../../src/features/login/login.ts'
-import {
-  applyHub,
-  changeGroup,
-  changePerson,
-  clusterStatus,
-  hardenCluster,
-  initCluster,
-  listCredentials,
-  renewCredentials,
-  unsealCluster,
-} from '../../src/api/index.ts'
+import { applyHub } from '../../src/api/index.ts'
 import { issueCertificate } from '../../src/base/system/issue-certificate.ts'
 import { decryptWith } from '../../src/base/encryption/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
+import { changeGroup, changePerson } from '../../src/features/people/people.ts'
 import { requestVault } from '../../src/vault/typed-request.ts'
 import {
   appRoleToken,

@@ -4,7 +4,11 @@ import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { servedCertificate } from '../../src/core/cluster/served-certificate.ts'
-import { clusterStatus, hardenCluster, initCluster, reviewAccess, sensitive } from '../../src/api/index.ts'
+import { sensitive } from '../../src/api/index.ts'
+import { reviewAccess } from '../../src/features/access/review.ts'
+import { hardenCluster } from '../../src/features/cluster/keys/harden.ts'
+import { initCluster } from '../../src/features/cluster/keys/init.ts'
+import { clusterStatus } from '../../src/features/cluster/keys/status.ts'
 import { createChildToken, loginUser, noToken, staticToken } from '../../src/vault/index.ts'
 import { callsIn, LOST_MACHINE } from '../support/emergency-page.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
@@ -67,8 +71,8 @@ it('invalidates all credentials on the lost machine', async () => {
     )
   }
   const signsIn = (name: string, password: string) => works(`auth/plenum-keys/login/${name}`, { password })
-  const carol = await invite('add carol --right edit --all-projects')
-  const dave = await invite('add dave --right edit --all-projects')
+  const carol = await invite('add carol --role edit --all-projects')
+  const dave = await invite('add dave --role edit --all-projects')
   const ofDave = await c.ask(
     (client) => loginUser(client, { mount: 'plenum-keys', name: 'dave' }, sensitive(dave)),
     noToken,
@@ -90,7 +94,7 @@ it('invalidates all credentials on the lost machine', async () => {
   const said: Record<string, string> = {}
   for (const call of callsIn(LOST_MACHINE.split('### Replace an embedded store')[0])) {
     if (call.startsWith('revoke admin')) {
-      await invite('add erin --right edit --all-projects')
+      await invite('add erin --role edit --all-projects')
       cpSync(c.at('cluster/prod/bao-1/logs'), c.at('node-logs'), { recursive: true })
     }
     if (call.startsWith('people remove')) expect(await stolen()).toEqual([false, false, false, false])

@@ -8,14 +8,24 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { parseDocument } from 'yaml'
+import { listCredentials } from '../../src/core/credentials/inventory.ts'
 import { findEntry, inSession } from '../../src/core/entries/find.ts'
 import { recordLogin } from '../../src/core/rotation/login.ts'
+import { reviewAccess } from '../../src/features/access/review.ts'
+import { proveBackup } from '../../src/features/backup/restore-test.ts'
+import { takeBackup } from '../../src/features/backup/take.ts'
+import { hardenCluster } from '../../src/features/cluster/keys/harden.ts'
+import { initCluster } from '../../src/features/cluster/keys/init.ts'
+import { unsealCluster } from '../../src/features/cluster/keys/unseal.ts'
+import { setField } from '../../src/features/entries/set.ts'
 import { recordLogin as recordJobLogin } from '../../src/features/lifecycle/record-login.ts'
 import { ALERTS, type Firing } from '../../src/features/monitor/model/alerts.ts'
+import { checkRotations } from '../../src/features/rotate/check.ts'
+import { rotateEntry } from '../../src/features/rotate/rotate.ts'
 import { MONITOR_CHECKS } from '../../src/hub/formats/monitor-checks.ts'
 import { labelsText } from '../../src/base/text/exposition.ts'
 import { removeUnfinishedRestore, writeUnfinishedRestore } from '../../src/core/backups/unfinished-restore.ts'
-import * as plenum from '../../src/api/index.ts'
+import { applyHub, openHub, type OpenHub, silent, verifyOpenHub } from '../../src/api/index.ts'
 import { Monitor, type MonitorOptions } from '../../src/features/monitor/monitor.ts'
 import { readStatus } from '../../src/features/monitor/status.ts'
 import { writeMonitoringFiles } from '../../src/features/monitor/setup.ts'
@@ -41,7 +51,7 @@ const RULES = 'monitoring/prod/rules.yml'
 const PATIENT = { timeout: 60_000, interval: 200 }
 const scenes: { metrics: string; firing: Pick<Firing, 'name' | 'severity' | 'labels'>[] }[] = []
 let c: KeyedCluster
-let hub: plenum.OpenHub
+let hub: OpenHub
 let server: Awaited<ReturnType<typeof startTestServer>>
 let synced: SyncHub
 let tables: Awaited<ReturnType<typeof sqliteTables>>
@@ -64,7 +74,7 @@ const backups = () => ({
   place: c.at('backups'),
   recipient: [c.at('a.pub')],
 })
-const apply = () => plenum.applyHub(hub, { ...c.how(), overwrite: true, approve: async () => true })
+const apply = () => applyHub(hub, { ...c.how(), overwrite: true, approve: async () => true })
 const watch = (more: Partial<MonitorOptions> = {}, watched = hub) =>
   new Monitor(watched, { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal, ...more })
 
@@ -92,12 +102,12 @@ beforeAll(async () => {
   const rotated =
     '$&      signing: { generate: {}, rotate: { every: 30d, by: generate } }\n      tide: { generate: {}, rotate: { by: command, command: [sh, provider.sh] } }\n'
   writeFileSync(c.at('plenum.yaml'), readFileSync(c.at('plenum.yaml'), 'utf8').replace('variables:\n', rotated))
-  hub = plenum.openHub({ hub: c.hub.hub.file, environment: 'prod' }, plenum.silent)
-  await plenum.initCluster(hub, c.how())
-  await plenum.unsealCluster(hub, c.how())
-  await withEveryLogin(c.at('.'), 'prod', () => plenum.hardenCluster(hub, c.how()), ['backup', 'monitor', 'renew'])
+  hub = openHub({ hub: c.hub.hub.file, environment: 'prod' }, silent)
+  await initCluster(hub, c.how())
+  await unsealCluster(hub, c.how())
+  await withEveryLogin(c.at('.'), 'prod', () => hardenCluster(hub, c.how()), ['backup', 'monitor', 'renew'])
   await apply()
-  writeMonitoringFiles(hub, { mailTo: 'ops@example.com', smtp: 'localhost:25', runbook: '{{', observer: plenum.silent })
+  writeMonitoringFiles(hub, { mailTo: 'ops@example.com', smtp: 'localhost:25', runbook: '{{', observer: silent })
   server = await startTestServer({ mount: null })
   const { address, rootToken, client } = server
   synced = new SyncHub({ target: { address, client, token: rootToken.reveal(), unique: String } })
@@ -118,11 +128,11 @@ it('alerts until the first backup and access review are done', async () => {
       state === 'ok' || name === 'airflow' ? [] : `${name} ${state}`,
     )
   expect(await notOk()).toEqual(['backup problem'])
-  await plenum.takeBackup(hub, { ...backups(), prove: true })
+  await takeBackup(hub, { ...backups(), prove: true })
   expect(await notOk()).toEqual([])
-  await plenum.reviewAccess(hub, c.how())
+  await reviewAccess(hub, c.how())
   await lookUp(KEY)
-  await plenum.verifyOpenHub(hub, c.how())
+  await verifyOpenHub(hub, c.how())
   expect(await look(watch())).toEqual([])
 })
 
@@ -135,11 +145,11 @@ it("has a login that cannot read secrets, and its checks do not count as a clien
   const capabilities = await c.ask((client) => vault.capabilitiesSelf(client, closed), as('monitor'))
   expect([...capabilities.values()].flat()).toEqual(closed.map(() => 'deny'))
   const uses = async (role: string) =>
-    (await plenum.listCredentials(hub, c.how())).credentials.filter(({ name }) => name === role)
+    (await listCredentials(hub, c.how())).credentials.filter(({ name }) => name === role)
   const [airflow, own] = [await uses('airflow'), await uses('monitor')]
-  const before = await plenum.reviewAccess(hub, c.how())
+  const before = await reviewAccess(hub, c.how())
   await look()
-  const { grants, reads } = await plenum.reviewAccess(hub, c.how())
+  const { grants, reads } = await reviewAccess(hub, c.how())
   const lastUses = (all: typeof grants) =>
     all.filter(({ policy }) => policy === 'plenum-keys-airflow').map(({ lastUse }) => lastUse)
   expect(lastUses(grants)).toEqual(lastUses(before.grants))
@@ -174,7 +184,7 @@ it('detects expiries as the days pass', async () => {
 it('detects a stopped rotation, and a login that is untested or stale', async () => {
   const monitor = () => watch({ skip: MONITOR_CHECKS.filter((name) => name !== 'rotations') })
   const failAt = (stage: string) => writeFileSync(c.at('provider.sh'), `test "$1" != ${stage}`)
-  const rotate = () => plenum.rotateEntry(hub, 'tide', { ...c.how(), afterMs: 0 })
+  const rotate = () => rotateEntry(hub, 'tide', { ...c.how(), afterMs: 0 })
   for (const [stage, alert] of [
     ['test', 'RotationStopped shop variable:tide replace'],
     ['retire', 'RotationUnfinished shop variable:tide retire'],
@@ -185,13 +195,13 @@ it('detects a stopped rotation, and a login that is untested or stale', async ()
   }
   failAt('none')
   await rotate()
-  await plenum.rotateEntry(hub, 'tide', c.how())
+  await rotateEntry(hub, 'tide', c.how())
   const tide = hub.hub.entries.find(({ id }) => id === 'tide')
   tide.envVars = [{ name: 'TIDE', field: 'value', isFile: false, to: [] }]
   expect(await look(monitor())).toEqual(['RestartNeeded shop variable:tide'])
   delete tide.envVars
   await rotate()
-  await plenum.setField(hub, 'tide', {
+  await setField(hub, 'tide', {
     ...c.how(),
     field: 'value',
     value: sensitive(CANARY),
@@ -199,7 +209,7 @@ it('detects a stopped rotation, and a login that is untested or stale', async ()
   })
   expect(await look(monitor())).toEqual(['LoginUntested shop variable:tide'])
   failAt('test')
-  await plenum.checkRotations(hub, c.how())
+  await checkRotations(hub, c.how())
   expect(await look(monitor())).toEqual(['LoginStale shop variable:tide'])
   // Record the expiring state directly, because only a database reports an expiry.
   // test/features/rotate/databases.test.ts tests that an expiry leads to this state.
@@ -208,7 +218,7 @@ it('detects a stopped rotation, and a login that is untested or stale', async ()
   )
   expect(await look(monitor())).toEqual(['LoginExpiring shop variable:tide'])
   failAt('none')
-  await plenum.checkRotations(hub, c.how())
+  await checkRotations(hub, c.how())
   expect(await look(monitor())).toEqual([])
 })
 
@@ -280,16 +290,16 @@ it('detects that sync is unavailable', async () => {
   await expect.poll(() => look(monitor), PATIENT).toEqual([])
 })
 
-function declare(path: readonly string[], settings: object): plenum.OpenHub {
+function declare(path: readonly string[], settings: object): OpenHub {
   const text = readFileSync(hub.hub.file, 'utf8')
   onTestFinished(() => writeFileSync(hub.hub.file, text))
   const document = parseDocument(text)
   document.setIn(['environments', 'prod', ...path], settings)
   writeFileSync(hub.hub.file, String(document))
-  return plenum.openHub({ hub: hub.hub.file, environment: 'prod' }, plenum.silent)
+  return openHub({ hub: hub.hub.file, environment: 'prod' }, silent)
 }
 
-const declareMaintenance = (settings = {}): plenum.OpenHub => declare(['maintenance'], settings)
+const declareMaintenance = (settings = {}): OpenHub => declare(['maintenance'], settings)
 
 // test/vault/rejected-logins.test.ts has real logins.
 it("detects that the logins of Airflow's pods are rejected", async () => {
@@ -411,13 +421,13 @@ it('calls a cluster degraded if one of its nodes is down', async () => {
   const larger = parseDocument(before)
   larger.setIn(['environments', 'prod', 'vault', 'other_addresses'], [`https://127.0.0.1:${await freePort()}`])
   writeFileSync(c.at('plenum.yaml'), String(larger))
-  const reopened = plenum.openHub({ hub: c.hub.hub.file, environment: 'prod' }, plenum.silent)
+  const reopened = openHub({ hub: c.hub.hub.file, environment: 'prod' }, silent)
   expect(await look(watch({ skip: ['audit'] }, reopened))).toContain('ClusterDegraded nodes')
 })
 
 it('detects a failed restore test, and keeps that alert while the node is sealed or down', async () => {
   vi.stubEnv('PLENUM_OPENBAO', c.at('plenum.yaml'))
-  await expect(plenum.proveBackup(hub, backups())).rejects.toThrow('failed to start')
+  await expect(proveBackup(hub, backups())).rejects.toThrow('failed to start')
   const monitor = watch({ skip: ['audit'] })
   expect(await look(monitor)).toEqual(['BackupProofFailed', 'BackupUnproven'])
   vi.stubEnv('VAULT_MAX_RETRIES', '0')

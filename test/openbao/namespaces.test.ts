@@ -1,9 +1,11 @@
 /** Tests a hub in a namespace of a Vault that writes one audit log for all namespaces. */
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { liftRevocation, reviewAccess, revoke } from '../../src/api/index.ts'
+import { reviewAccess } from '../../src/features/access/review.ts'
 import { acceptRisk } from '../../src/features/revoke/accept.ts'
 import { Monitor } from '../../src/features/monitor/monitor.ts'
+import { liftRevocation } from '../../src/features/revoke/lift.ts'
+import { revoke } from '../../src/features/revoke/revoke.ts'
 import { enableAuditDevice } from '../../src/vault/index.ts'
 import { agreeing } from '../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'

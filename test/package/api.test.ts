@@ -1,9 +1,8 @@
-/** The package promises only what docs/reference/api.md describes. Every other value is deprecated. */
+/** The package promises only what docs/reference/api.md describes. */
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { API } from 'typescript/sync'
 import { expect, it, onTestFinished } from 'vitest'
 import { root } from '../../scripts/setup.mjs'
 import { useFolder } from '../support/folder.helper.ts'
@@ -20,29 +19,12 @@ function documented(entry) {
   return [...names, 'Sensitive', 'sensitive']
 }
 
-/** Returns the names that an editor strikes out when a program imports them. */
-function deprecatedAmong(names, entry) {
-  const file = join(project, `${entry.replace('/', '-')}.mts`)
-  const text = `import { ${names.join(', ')} } from '${entry}'\nexport default [${names.join(', ')}]\n`
-  writeFileSync(file, text)
-  const api = new API()
-  try {
-    const { program } = api.createSnapshot({ openFiles: [file] }).getDefaultProjectForFile(file)
-    const marked = program.getSuggestionDiagnostics(file).filter(({ reportsDeprecated }) => reportsDeprecated)
-    return new Set(marked.map(({ pos, end }) => text.slice(pos, end)))
-  } finally {
-    api.close()
-  }
-}
-
 it.for([
   ['plenum', () => import('../../src/api/index.ts')],
   ['plenum/client', () => import('../../src/api/client.ts')],
   ['plenum/testing', () => import('../../src/api/testing.ts')],
-])('%s exports the documented values, and marks every other one as deprecated', async ([entry, load]) => {
-  const names = Object.keys(await load())
-  const deprecated = deprecatedAmong(names, entry)
-  expect(new Set(names.filter((name) => !deprecated.has(name)))).toEqual(new Set(documented(entry)))
+])('%s exports the documented values, and no others', async ([entry, load]) => {
+  expect(new Set(Object.keys(await load()))).toEqual(new Set(documented(entry)))
 })
 
 it('runs the example of the API reference', () => {

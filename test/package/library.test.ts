@@ -2,32 +2,26 @@
  * Tests Plenum's operations as library calls: without a terminal or command-line arguments, and with nothing printed.
  */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import {
   applyHub,
-  bringDown,
   bringUpHere,
-  bringUpThere,
-  cleanUpSource,
-  configureAirflow,
-  followDatabase,
-  forgetCleanUp,
   importSource,
   isVerified,
-  listCleanUps,
   type OperationEvent,
   openHub,
-  placeToBringUp,
   planHub,
-  syncOnce,
-  undeleteSynced,
-  undoCleanUp,
   verifyOpenHub,
 } from '../../src/api/index.ts'
 import { startTestServer, type TestServer } from '../../src/api/testing.ts'
+import { configureAirflow } from '../../src/features/lifecycle/airflow-config.ts'
+import { bringDown } from '../../src/features/lifecycle/down.ts'
+import { bringUpThere, placeToBringUp } from '../../src/features/lifecycle/up.ts'
+import { followDatabase, syncOnce } from '../../src/features/sync/sync.ts'
+import { undeleteSynced } from '../../src/features/sync/undelete.ts'
 import { useDatabasePlaces, variable, journalPlace } from '../support/airflow-places.helper.ts'
 import { createTables, insert } from '../support/airflow-tables.helper.ts'
 
@@ -88,19 +82,8 @@ it('each operation reports events, requests approval and returns a result withou
   expect(checked.outcome?.proof).toMatchObject([{ outcome: { kind: 'missing' } }])
   const { outcome } = await importSource({ ...source, options, approve: yes })
   expect(outcome?.proof.map(({ id, outcome: one }) => [id, one.kind])).toEqual([['desk', 'equal']])
-  await cleanUpSource({ ...source, options: { ...options, finish: 'remove' }, tell: () => undefined, approve: yes })
-  expect(readFileSync(env, 'utf8')).not.toContain('planted-desk')
-  const whole = openHub(options, observer, 'unchecked')
-  expect(await listCleanUps(whole, { observer, signal })).toHaveLength(1)
-  const defaults = { holding: 'unassigned', names: 'secrets', spelling: 'lower' } as const
-  await undoCleanUp(whole, { ...source, options: { ...options, ...defaults }, approve: yes })
-  expect(readFileSync(env, 'utf8')).toBe('AIRFLOW_VAR_DESK=planted-desk\n')
-  await cleanUpSource({ ...source, options: { ...options, finish: 'remove' }, tell: () => undefined, approve: yes })
-  const [record] = await listCleanUps(whole, { observer, signal })
-  if (record?.kind !== 'record') throw new Error('the clean-up left no record')
-  expect(await forgetCleanUp(whole, record.index.id, { isDryRun: false, approve: yes, observer, signal })).toBe(true)
-  expect(await listCleanUps(whole, { observer, signal })).toEqual([])
 
+  const whole = openHub(options, observer, 'unchecked')
   const rows = [variable(1, { key: 'rate', val: 'planted-rate' })]
   const dsn = await journalPlace.make(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
   const syncing = { ...options, dsn, holding: 'unassigned', onConflict: 'report' } as const

@@ -36,7 +36,7 @@ function invite({ at, world, oracle, step }: Context, team: string): Action {
   const name = `person${step.serial}`
   return {
     at,
-    line: `people add ${name} --right edit --project ${team} -e prod --yes`,
+    line: `people add ${name} --role edit --project ${team} -e prod --yes`,
     async after({ output }, isDone) {
       const link = /#wrap=([\w.-]+)/.exec(output)?.[1]
       if (!isDone || link === undefined) return

@@ -27,7 +27,7 @@ function slip({ choose, entry, newSecret }: Context, at: Checkout, environment: 
     `restore ${id} 1 --yes`,
     `revoke ${id} --yes`,
     `${IMPORT} --overwrite`,
-    'people add stray --right edit --project trading --yes',
+    'people add stray --role edit --project trading --yes',
   ])
   return {
     at,

@@ -20,7 +20,7 @@ async function must(world: World, line: string): Promise<void> {
 }
 
 async function openIncident(world: World): Promise<void> {
-  await must(world, 'people add leaver --right edit --project trading')
+  await must(world, 'people add leaver --role edit --project trading')
   await must(world, 'people remove leaver')
 }
 

@@ -17,7 +17,7 @@ async function backedUp() {
   await must('rotate warehouse --yes --after 0s')
   await must(`backup --to ~/backups ${KEYS}`)
   const name = readdirSync(join(world.folder, 'backups')).find((file) => file.endsWith('.snap.age'))
-  const restore = `backup restore ${name?.replace('.snap.age', '')} --replace --from ~/backups --identity ~/backup.key ${KEYS} --yes`
+  const restore = `backup restore ${name?.replace('.snap.age', '')} --overwrite --from ~/backups --identity ~/backup.key ${KEYS} --yes`
   return { world, run, must, restore }
 }
 
@@ -33,7 +33,7 @@ it.each([
 
 it("fails `verify` until an entry's killed restore is repeated, while the other commands still find a fault", async () => {
   const { world, must, restore } = await backedUp()
-  const line = restore.replace('--replace', '--entry warehouse').replace(' --recipient ~/backup.pub', '')
+  const line = restore.replace('--overwrite', '--entry warehouse').replace(' --recipient ~/backup.pub', '')
   await must('rotate warehouse --yes --after 0s')
   await must('revoke role:project-trading --yes')
   const killed = await world.run({ at: world.alice, line: `${line} -e prod` }, { cut: { write: 1, arrives: false } })

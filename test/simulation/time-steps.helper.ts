@@ -84,7 +84,7 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
         {
           at,
           as: 'admin',
-          line: `backup restore ${name} --replace --recipient ~/backup.pub ${FROM}`,
+          line: `backup restore ${name} --overwrite --recipient ~/backup.pub ${FROM}`,
           replacesVault() {
             oracle.values.prod = new Values(values.contents, values)
             oracle.values.staging = new Values(staging.contents, staging)

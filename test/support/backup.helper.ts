@@ -3,15 +3,10 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { vi } from 'vitest'
-import {
-  type BackupOptions,
-  type OpenHub,
-  openHub,
-  type OperationEvent,
-  type RestoreBackupOptions,
-  silent,
-} from '../../src/api/index.ts'
+import { type OpenHub, openHub, type OperationEvent, silent } from '../../src/api/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
+import type { RestoreBackupOptions } from '../../src/features/backup/restore-options.ts'
+import type { BackupOptions } from '../../src/features/backup/take.ts'
 import { listAllSecrets, readSecret, readSecretVersions, type VaultClient, writeSecret } from '../../src/vault/index.ts'
 import type { Place } from './hub-place.helper.ts'
 

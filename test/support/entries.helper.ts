@@ -6,24 +6,33 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
-import * as plenum from '../../src/api/index.ts'
+import { openHub, type OpenHub, sensitive } from '../../src/api/index.ts'
+import type { ChangeOptions, EntryChanged } from '../../src/core/entries/review.ts'
+import { addEntry } from '../../src/features/entries/add.ts'
+import { draftEntry, saveDraft } from '../../src/features/entries/draft.ts'
+import { removeEntry } from '../../src/features/entries/remove.ts'
+import { renameEntry } from '../../src/features/entries/rename.ts'
+import { restoreEntry } from '../../src/features/entries/restore.ts'
+import { setField } from '../../src/features/entries/set.ts'
+import { revealField, showEntry, type ShownEntry } from '../../src/features/entries/show.ts'
+import { type ExplainedLookUp, explainLookUp } from '../../src/features/entries/why.ts'
 import { field } from './target.helper.ts'
 import { TeamsHub } from './teams.helper.ts'
 
 /** Every secret in these tests contains this string. */
 export const CANARY = 'k4nary'
 
-type Changed = Promise<plenum.EntryChanged>
-type Approve = plenum.ChangeOptions['approve']
+type Changed = Promise<EntryChanged>
+type Approve = ChangeOptions['approve']
 
 export class EntriesHub extends TeamsHub {
   async run<T>(
-    work: (hub: plenum.OpenHub, how: plenum.ChangeOptions) => Promise<T>,
+    work: (hub: OpenHub, how: ChangeOptions) => Promise<T>,
     approve: Approve = async () => true,
   ): Promise<T> {
     const observer = { tell: clean }
     try {
-      const hub = plenum.openHub({ hub: this.folder, environment: 'dev' }, observer, 'unchecked')
+      const hub = openHub({ hub: this.folder, environment: 'dev' }, observer, 'unchecked')
       return clean(await work(hub, { observer, signal: AbortSignal.timeout(100_000), approve }))
     } catch (error) {
       throw clean(error)
@@ -34,46 +43,44 @@ export class EntriesHub extends TeamsHub {
 
   set(name: string, field: string, text: string | null, approve?: Approve): Changed {
     return this.run(
-      (hub, how) => plenum.setField(hub, name, { ...how, field, value: text === null ? null : plenum.sensitive(text) }),
+      (hub, how) => setField(hub, name, { ...how, field, value: text === null ? null : sensitive(text) }),
       approve,
     )
   }
 
   add(id: string, text: string, project = 'trading'): Changed {
-    return this.run((hub, how) =>
-      plenum.addEntry(hub, { kind: 'connection', id, project, value: plenum.sensitive(text) }, how),
-    )
+    return this.run((hub, how) => addEntry(hub, { kind: 'connection', id, project, value: sensitive(text) }, how))
   }
 
   change(name: string, edit: (text: string) => string | Promise<string>): Changed {
     return this.run(async (hub, how) => {
-      const draft = clean(await plenum.draftEntry(hub, name, how))
-      return plenum.saveDraft(hub, draft, plenum.sensitive(await edit(draft.text)), how)
+      const draft = clean(await draftEntry(hub, name, how))
+      return saveDraft(hub, draft, sensitive(await edit(draft.text)), how)
     })
   }
 
   restore(name: string, version: number): Changed {
-    return this.run((hub, how) => plenum.restoreEntry(hub, name, version, how))
+    return this.run((hub, how) => restoreEntry(hub, name, version, how))
   }
 
   remove(name: string): Changed {
-    return this.run((hub, how) => plenum.removeEntry(hub, name, how))
+    return this.run((hub, how) => removeEntry(hub, name, how))
   }
 
   rename(name: string, newName: string, approve?: Approve): Changed {
-    return this.run((hub, how) => plenum.renameEntry(hub, name, newName, how), approve)
+    return this.run((hub, how) => renameEntry(hub, name, newName, how), approve)
   }
 
-  show(name: string): Promise<plenum.ShownEntry> {
-    return this.run((hub, how) => plenum.showEntry(hub, name, how))
+  show(name: string): Promise<ShownEntry> {
+    return this.run((hub, how) => showEntry(hub, name, how))
   }
 
   async reveal(name: string, field = 'password'): Promise<string> {
-    return (await this.run((hub, how) => plenum.revealField(hub, name, field, how))).reveal()
+    return (await this.run((hub, how) => revealField(hub, name, field, how))).reveal()
   }
 
-  why(name: string, project?: string): Promise<plenum.ExplainedLookUp> {
-    return this.run((hub, how) => plenum.explainLookUp(hub, name, { ...how, project }))
+  why(name: string, project?: string): Promise<ExplainedLookUp> {
+    return this.run((hub, how) => explainLookUp(hub, name, { ...how, project }))
   }
 
   /** Runs `work` with a token that has only the specified hub policy. */

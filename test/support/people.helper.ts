@@ -1,7 +1,8 @@
 /** Shared helpers for the tests of `plenum people` and `plenum ui`. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { AccessOptions, Sensitive } from '../../src/api/index.ts'
+import type { Sensitive } from '../../src/api/index.ts'
+import type { AccessOptions } from '../../src/core/runtime/steps.ts'
 import { field, type RawAnswer } from './target.helper.ts'
 import type { TeamsHub } from './teams.helper.ts'
 

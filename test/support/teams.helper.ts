@@ -5,17 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, vi } from 'vitest'
 import { parse, stringify } from 'yaml'
-import {
-  applyHub,
-  bringUpThere,
-  isAllWell,
-  openHub,
-  placeToBringUp,
-  planHub,
-  silent,
-  verifyOpenHub,
-} from '../../src/api/index.ts'
-import type { Applied, OpenHub, Plan, PlanHubOptions, VerifyReport } from '../../src/api/index.ts'
+import { applyHub, openHub, planHub, silent, verifyOpenHub } from '../../src/api/index.ts'
+import type { Applied, OpenHub, Plan, PlanHubOptions } from '../../src/api/index.ts'
+import { isAllWell } from '../../src/core/reconcile/up-report.ts'
+import type { VerifyReport } from '../../src/core/verify/index.ts'
+import { bringUpThere, placeToBringUp } from '../../src/features/lifecycle/up.ts'
 import { field, openTarget, type Target } from './target.helper.ts'
 import { withEveryLogin } from './every-login.helper.ts'
 

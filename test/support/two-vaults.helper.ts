@@ -7,8 +7,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, vi } from 'vitest'
-import * as plenum from '../../src/api/index.ts'
+import { applyHub, openHub, type OpenHub, planHub, sensitive, silent } from '../../src/api/index.ts'
 import { startTestServer, type TestServer } from '../../src/api/testing.ts'
+import type { EntryOptions } from '../../src/core/entries/find.ts'
+import type { EntryChanged } from '../../src/core/entries/review.ts'
+import { setField } from '../../src/features/entries/set.ts'
+import { compareEnvironments } from '../../src/features/promote/compare.ts'
+import { promote, type PromoteOptions, type Promotion } from '../../src/features/promote/promote.ts'
+import type { EnvironmentComparison } from '../../src/hub/comparison.ts'
 import { readSecretVersions, readVersions, type SecretVersions, type VaultClient } from '../../src/vault/index.ts'
 import type { Json } from '../../src/base/sensitive/index.ts'
 import { type Between, startBetween } from './between.helper.ts'
@@ -44,7 +50,7 @@ export function useTwoVaults(): void {
   })
 }
 
-export const HOW: plenum.EntryOptions & { approve(shown: unknown): Promise<boolean> } = {
+export const HOW: EntryOptions & { approve(shown: unknown): Promise<boolean> } = {
   observer: { tell: clean },
   signal: new AbortController().signal,
   approve: async (shown) => clean(shown) !== undefined,
@@ -79,27 +85,27 @@ environments:
     return readFileSync(join(this.folder, file), 'utf8')
   }
 
-  open(environment: Environment): plenum.OpenHub {
-    return plenum.openHub({ hub: this.folder, environment }, plenum.silent, 'unchecked')
+  open(environment: Environment): OpenHub {
+    return openHub({ hub: this.folder, environment }, silent, 'unchecked')
   }
 
   async apply(environment: Environment): Promise<this> {
-    assert.deepEqual((await plenum.applyHub(this.open(environment), HOW)).applied?.notDone, [])
+    assert.deepEqual((await applyHub(this.open(environment), HOW)).applied?.notDone, [])
     return this
   }
 
   /** Returns everything that the plan reports: changes, drift, and blocked or missing entries. */
   async pending(environment: Environment): Promise<unknown[]> {
-    const { changes, drifted, blocked, missing } = await plenum.planHub(this.open(environment), HOW)
+    const { changes, drifted, blocked, missing } = await planHub(this.open(environment), HOW)
     return [...changes, ...drifted, ...blocked, ...missing]
   }
 
-  async promote(options: Partial<plenum.PromoteOptions> = {}, to: Environment = 'prod'): Promise<plenum.Promotion> {
-    return clean(await plenum.promote(this.open(to === 'prod' ? 'dev' : 'prod'), this.open(to), { ...HOW, ...options }))
+  async promote(options: Partial<PromoteOptions> = {}, to: Environment = 'prod'): Promise<Promotion> {
+    return clean(await promote(this.open(to === 'prod' ? 'dev' : 'prod'), this.open(to), { ...HOW, ...options }))
   }
 
-  async compare(): Promise<plenum.EnvironmentComparison> {
-    return clean(await plenum.compareEnvironments([this.open('dev'), this.open('prod')], HOW))
+  async compare(): Promise<EnvironmentComparison> {
+    return clean(await compareEnvironments([this.open('dev'), this.open('prod')], HOW))
   }
 
   /** Promotes while the response to one write to prod is lost. With `outage`, all later responses are lost too. */
@@ -107,7 +113,7 @@ environments:
     write: number,
     loss: 'answer' | 'outage',
     id: string,
-    options: Partial<plenum.PromoteOptions> = {},
+    options: Partial<PromoteOptions> = {},
   ): Promise<{ writes: number; status: string }> {
     let writes = 0
     onDone = (method) => {
@@ -122,11 +128,11 @@ environments:
     }
   }
 
-  set(environment: Environment, id: string, field: string, text: string | null): Promise<plenum.EntryChanged> {
-    return plenum.setField(this.open(environment), id, {
+  set(environment: Environment, id: string, field: string, text: string | null): Promise<EntryChanged> {
+    return setField(this.open(environment), id, {
       ...HOW,
       field,
-      value: text === null ? null : plenum.sensitive(text),
+      value: text === null ? null : sensitive(text),
     })
   }
 

@@ -84,14 +84,14 @@ async function importsWithoutToken(place: Place): Promise<void> {
   const [source, file] = [join(hub, 'old.env'), join(hub, 'plenum.yaml')]
   const declared = readFileSync(file)
   writeFileSync(source, `AIRFLOW_VAR_OLD_KEY=${PASSWORD}\n`)
-  const call = ['import', 'env-file', source, '--project', 'trading']
-  const imported = await run(place, [...call, '--yes'])
+  const call = ['env-file', source, '--project', 'trading']
+  const imported = await run(place, ['import', ...call, '--yes'])
   expect(imported.said).toContain('1 of 1 entry in Vault matches the source')
   expect(imported.said).toContain('plenum verify --kubectl -e prod')
   expect(imported.said).not.toContain('read back from Vault')
   expect(imported.status).toBe(0)
-  expect((await run(place, [...call, '--check'])).status).toBe(1)
-  expect((await run(place, [...call, '--finish', '--yes'])).said).toContain('platform-token-missing')
+  expect((await run(place, ['import', 'check', ...call])).status).toBe(1)
+  expect((await run(place, ['import', 'finish', ...call, '--yes'])).said).toContain('platform-token-missing')
   expect(readFileSync(source, 'utf8')).toContain(PASSWORD)
   writeFileSync(file, declared)
 }

@@ -5,7 +5,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readHubLogs } from '../../src/core/audit-log/find.ts'
-import * as plenum from '../../src/api/index.ts'
+import { reviewAccess } from '../../src/features/access/review.ts'
+import { hardenCluster } from '../../src/features/cluster/keys/harden.ts'
+import { initCluster } from '../../src/features/cluster/keys/init.ts'
+import { clusterStatus } from '../../src/features/cluster/keys/status.ts'
+import { unsealCluster } from '../../src/features/cluster/keys/unseal.ts'
 import { auditCheck } from '../../src/features/monitor/audit.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { freeNodes } from '../support/nodes.helper.ts'
@@ -16,15 +20,15 @@ let since: number
 
 beforeAll(async () => {
   c = await keyedCluster(1, { server: 'vault', seal: 'shamir' })
-  await plenum.initCluster(c.hub, c.how())
-  await plenum.unsealCluster(c.hub, c.how())
-  await plenum.hardenCluster(c.hub, c.how())
+  await initCluster(c.hub, c.how())
+  await unsealCluster(c.hub, c.how())
+  await hardenCluster(c.hub, c.how())
   since = Date.now()
   const log = () => readFileSync(c.at('cluster/prod/vault-1/logs/audit.log'), 'utf8')
   const before = log()
   await c.restart('vault-1')
-  await plenum.unsealCluster(c.hub, c.how())
-  await plenum.clusterStatus(c.hub, c.how())
+  await unsealCluster(c.hub, c.how())
+  await clusterStatus(c.hub, c.how())
   for (const name of ['first', 'second', 'idle']) mkdirSync(c.at(name))
   writeFileSync(c.at('first/audit.log'), before)
   writeFileSync(c.at('second/audit.log'), log().slice(before.length))
@@ -41,7 +45,7 @@ async function gapsOf(...names: string[]): Promise<string[]> {
   const auditLog = names.map((name) => c.at(name))
   const { signal } = c.how()
   const found = [
-    await plenum.reviewAccess(c.hub, { ...c.how(), auditLog, since, maxSilence: HOUR }),
+    await reviewAccess(c.hub, { ...c.how(), auditLog, since, maxSilence: HOUR }),
     await auditCheck({ auditLog, windowMs: HOUR, silenceMs: HOUR })(c.hub, signal),
     await readHubLogs(c.hub, auditLog, () => undefined, { since, signal }),
   ]

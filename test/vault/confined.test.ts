@@ -435,7 +435,7 @@ describe('revoking access', () => {
   })
 
   it('leaves user management to the administrator', async () => {
-    const add = 'people add ada --right edit --project trading --yes'
+    const add = 'people add ada --role edit --project trading --yes'
     expect(await hub.run(add)).toMatchObject({ status: 1, stderr: expect.stringContaining('plenum-quay-edit-trading') })
     await hub.ok(add, { env: { VAULT_TOKEN: vault.token } })
     expect(await hub.ok('people')).toContain('ada')

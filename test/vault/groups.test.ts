@@ -1,6 +1,8 @@
 /** Access for OIDC groups, with sign-ins through a local issuer. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type AccessChange, changeGroup, listEntries, listPeople } from '../../src/api/index.ts'
+import type { AccessChange } from '../../src/core/people/grants.ts'
+import { listEntries } from '../../src/features/entries/list.ts'
+import { changeGroup, listPeople } from '../../src/features/people/people.ts'
 import {
   createGroup,
   createGroupAlias,

@@ -2,7 +2,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { changeGroup } from '../../src/api/index.ts'
+import { changeGroup } from '../../src/features/people/people.ts'
 import { agreeing } from '../support/people.helper.ts'
 import { runPlenum, startPlenum } from '../support/plenum.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'

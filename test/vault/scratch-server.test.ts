@@ -16,9 +16,12 @@ import { warnOfActiveEngines } from '../../src/features/backup/active-engines.ts
 import { findBackup, type Fetched, openBackup } from '../../src/features/backup/find.ts'
 import { activeParts } from '../../src/features/backup/model/snapshot-keys.ts'
 import { readRaftSnapshot } from '../../src/core/backups/raft-snapshot.ts'
+import { proveBackup } from '../../src/features/backup/restore-test.ts'
+import { restoreBackup } from '../../src/features/backup/restore.ts'
 import { withScratch } from '../../src/features/backup/scratch.ts'
 import { asBackup } from '../../src/features/backup/snapshot.ts'
-import { applyHub, openHub, proveBackup, restoreBackup, takeBackup } from '../../src/api/index.ts'
+import { applyHub, openHub } from '../../src/api/index.ts'
+import { takeBackup } from '../../src/features/backup/take.ts'
 import {
   enableAuditDevice,
   initialize,

@@ -6,7 +6,10 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { removeUnfinishedRestore, writeUnfinishedRestore } from '../../src/core/backups/unfinished-restore.ts'
-import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/api/index.ts'
+import { hardenCluster } from '../../src/features/cluster/keys/harden.ts'
+import { initCluster } from '../../src/features/cluster/keys/init.ts'
+import { clusterStatus } from '../../src/features/cluster/keys/status.ts'
+import { unsealCluster } from '../../src/features/cluster/keys/unseal.ts'
 import { failureOf, type KeyedCluster, keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'
 import { readStatus } from '../../src/features/monitor/status.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
@@ -123,7 +126,7 @@ it('reports an unfinished restore without a token, and works after the session h
 
   await c.ask((client) => client.request('POST', 'auth/token/revoke-self'))
   expect((await clusterStatus(c.hub, c.how())).members).toHaveLength(3)
-  expect(await plenum('cluster login --password-file - --json', PASSWORD)).toMatch(
+  expect(await plenum('login --admin admin --password-file - --json', PASSWORD)).toMatch(
     /"expiresAt": \d+,[^]*"admin": "admin"/,
   )
 })
@@ -135,7 +138,7 @@ it('tests a backup, and restores it after all nodes are lost', async () => {
   for (const name of NODES) rmSync(c.at(`cluster/prod/${name}/data`), { recursive: true })
   for (const name of NODES) await c.nodes.start(name)
   await plenum(`backup restore --from backups --yes ${HOLDERS}`)
-  await plenum('cluster login --password-file -', PASSWORD)
+  await plenum('login --admin admin --password-file -', PASSWORD)
   expect((await plenum('cluster status --wait 100s')).match(/ voter, healthy/g)).toHaveLength(3)
   expect(await plenum('verify')).toContain('1 of 1 lookups succeeded from this machine')
   expect(await plenum('show shop_key --reveal value')).toContain(SHOP_KEY)

@@ -1,7 +1,10 @@
 /** Regaining a root token on HashiCorp Vault 2, which requires a token before it generates a root token. */
 import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/api/index.ts'
+import { hardenCluster } from '../../src/features/cluster/keys/harden.ts'
+import { initCluster } from '../../src/features/cluster/keys/init.ts'
+import { clusterStatus } from '../../src/features/cluster/keys/status.ts'
+import { unsealCluster } from '../../src/features/cluster/keys/unseal.ts'
 import { logOut } from '../../src/features/login/login.ts'
 import { lookupSelf, sealStatus, sensitive, staticToken } from '../../src/vault/index.ts'
 import { keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'

@@ -1,6 +1,6 @@
 /** Single sign-on in the browser, with a local issuer. It needs a real server, because the embedded server has no OIDC. */
 import { expect, it, onTestFinished } from 'vitest'
-import { changeGroup } from '../../src/api/index.ts'
+import { changeGroup } from '../../src/features/people/people.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { configureOidc, startOidcIssuer } from '../vault/oidc.helper.ts'

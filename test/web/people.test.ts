@@ -4,8 +4,11 @@
  */
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readVaultLog } from '../../src/core/backups/vault-log.ts'
+import type { PersonChange } from '../../src/core/people/person.ts'
 import { withVault } from '../../src/core/runtime/with-vault.ts'
-import { changePerson, listPeople, type PersonChange, type ServedUi, takeBackup } from '../../src/api/index.ts'
+import { takeBackup } from '../../src/features/backup/take.ts'
+import { changePerson, listPeople } from '../../src/features/people/people.ts'
+import type { ServedUi } from '../../src/features/ui/serve.ts'
 import { backupsOf } from '../support/backup.helper.ts'
 import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
 import { embeddedOnly, field, isEmbeddedRun } from '../support/target.helper.ts'
@@ -315,7 +318,7 @@ embeddedOnly(() => {
     expect(await run('revoke person:chief --yes')).toContain('revoke the invite link that chief created for guest')
 
     await run('down')
-    expect(await run(`backup restore --from ${how.place} --identity ${identity} --replace --yes`)).toContain(
+    expect(await run(`backup restore --from ${how.place} --identity ${identity} --overwrite --yes`)).toContain(
       'reapplied after the restore: person:leaver was removed',
     )
     expect((await listPeople(open(), AGREEING)).holders.map(({ name }) => name)).toEqual(['chief'])

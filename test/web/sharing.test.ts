@@ -1,6 +1,6 @@
 /** Shared entries in the web UI, as seen by their owners and by the teams that they are shared with. */
 import { expect, it } from 'vitest'
-import type { ServedUi } from '../../src/api/index.ts'
+import type { ServedUi } from '../../src/features/ui/serve.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'

@@ -7,7 +7,8 @@ import axe from 'axe-core'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll } from 'vitest'
 import { startChromium } from '../../scripts/chromium.mjs'
-import { type OpenHub, type ServedUi, serveUi, silent } from '../../src/api/index.ts'
+import { type OpenHub, silent } from '../../src/api/index.ts'
+import { type ServedUi, serveUi } from '../../src/features/ui/serve.ts'
 
 export const CANARY = 'canary7f3a'
 

@@ -45,8 +45,7 @@ export function Entries() {
   const all = useMemo(() => withEnvVarRows(rowsOf(columns)), [fetchCount, ...columns.map(({ value }) => value)])
   const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
   const find = parameter('find')
-  // Links from earlier releases use `show=look` for the Issues filter.
-  const show = FILTERS.find(([name]) => name === parameter('show').replace(/^look$/, 'issues'))?.[0] ?? ''
+  const show = FILTERS.find(([name]) => name === parameter('show'))?.[0] ?? ''
   const found = useMemo(() => search(all, find), [all, find])
   const views = useMemo(() => filtered(found), [found])
   const rows = views[show]

@@ -55,7 +55,7 @@ export const NEVER: number = Number.MAX_SAFE_INTEGER
  * Reads the saved session, even if it has expired. Commands can then report the expiry instead of silently using other
  * credentials.
  *
- * An expired administrator session is ignored, however. `cluster harden` and `cluster login` leave such sessions
+ * An expired administrator session is ignored, however. `cluster harden` and `login --admin` leave such sessions
  * behind. Reporting their expiry would break scripts on the same machine that rely on the `auth` settings in
  * plenum.yaml.
  * @throws {CommandError}

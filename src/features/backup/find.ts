@@ -75,11 +75,7 @@ export function placeOf({ env }: OpenHub, options: BackupPlaceOptions): Destinat
 }
 
 /** Lists the backups, newest first, with the state of each file. Warns about files that cannot be read. */
-export async function listBackups(hub: OpenHub, options: BackupPlaceOptions): Promise<ListedBackup[]> {
-  return (await listChecked(hub, options)).described
-}
-
-export async function listChecked(hub: OpenHub, options: BackupPlaceOptions): Promise<Listing<ListedBackup>> {
+export async function listBackups(hub: OpenHub, options: BackupPlaceOptions): Promise<Listing<ListedBackup>> {
   const check = options.sizeOnly === true ? 'size' : 'checksum'
   const { described, unfetched } = await listDescribed(hub, options)
   const backups = await checkFiles(placeOf(hub, options), described, check, (error) => warnOfSkipped(options, error))

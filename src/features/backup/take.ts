@@ -19,7 +19,7 @@ import { readPort } from '../../core/runtime/embedded/ports.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { usesEmbedded, usesLocalVault } from '../../core/runtime/with-vault.ts'
 import { hasStore } from '../../core/runtime/store-location.ts'
-import { type BackupPlaceOptions, type Fetched, listChecked, type Listing, placeOf } from './find.ts'
+import { type BackupPlaceOptions, type Fetched, listBackups, type Listing, placeOf } from './find.ts'
 import { readDeclared, warnIfIncomplete } from './declared.ts'
 import { warnIfGone } from './gone.ts'
 import { type BackupKeys, isUntestable } from './keys.ts'
@@ -135,7 +135,7 @@ async function withNewBackup<T>(
   // Check for an unfinished restore before logging in, because a restored Vault may reject the current credentials.
   const isRestoringHere = hasUnfinishedRestore(hub)
   if (isRestoringHere) warnOfRestore(options)
-  const listing = await listChecked(hub, options)
+  const listing = await listBackups(hub, options)
   const earlier = listing.described
   return asBackup(hub, options, async (session) => {
     const saved = await save(session, place, recipients, listing)

@@ -1,12 +1,7 @@
-/**
- * Library functions that run a whole import, or the clean-up after it, in one call. Omitted options have the same
- * defaults as in `plenum import`.
- */
+/** Runs a whole import in one call, for the library. Omitted options have the same defaults as in `plenum import`. */
 import type { Selection } from '../../sources/read/index.ts'
 import type { HubOptions } from '../../core/runtime/open-hub.ts'
-import { cleanUp, type CleanedUp, type CleanUpOptions } from './clean-up.ts'
 import { importEntries, type ImportRunOptions, checkImport } from './import.ts'
-import { requireImported } from './import-hub.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import type { ImportOutcome } from './outcome.ts'
 import { openImport } from './selection.ts'
@@ -33,30 +28,11 @@ export interface Imported {
  * @throws {ImportError | CommandError | VaultError}
  */
 export async function importSource({ source, paths, options, ...asked }: ImportCall): Promise<Imported> {
-  const whole = withDefaults(options)
+  const whole: ImportOptions = { names: 'secrets', spelling: 'lower', decrypt: true, ...options }
   const { overwrite, dryRun, port, out } = whole
   const opened = await openImport(source, paths, whole, asked.observer, asked.signal)
   const { selection } = opened
   if (selection.entries.length === 0) return { selection, outcome: undefined }
   const work = whole.check === true ? checkImport : importEntries
   return { selection, outcome: await work(opened, { overwrite, dryRun, port, out, ...asked }) }
-}
-
-export interface CleanUpCall extends Omit<CleanUpOptions, 'options'> {
-  readonly options: ImportCall['options']
-}
-
-/**
- * Removes values from the sources once they are verified to be in Vault. The `finish` option selects how they are
- * removed.
- * @throws the same errors as `importSource`.
- */
-export async function cleanUpSource({ options, ...asked }: CleanUpCall): Promise<CleanedUp> {
-  const whole = withDefaults(options)
-  const opened = await openImport(asked.source, asked.paths, whole, asked.observer, asked.signal)
-  return cleanUp(requireImported(opened.hub), opened, { ...asked, options: whole })
-}
-
-function withDefaults(options: ImportCall['options']): ImportOptions {
-  return { names: 'secrets', spelling: 'lower', decrypt: true, ...options }
 }

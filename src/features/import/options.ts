@@ -34,9 +34,6 @@ export interface ImportOptions extends HubOptions {
   readonly kubeContext?: string | undefined
   readonly finish?: 'blank' | 'remove'
   readonly moved?: readonly string[]
-  readonly undo?: string
-  readonly list?: boolean
-  readonly forget?: string
   readonly restored?: boolean
   readonly report?: string
   readonly out?: string

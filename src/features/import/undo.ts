@@ -36,7 +36,8 @@ export function listCleanUps(hub: OpenHub, { port, observer, signal }: RecordOpt
 export interface UndoOptions extends RecordOptions {
   readonly source: ImportSource
   readonly paths: readonly string[]
-  /** The `undo` option selects the undo record: an id, or `last`. */
+  /** The undo record's id, or `last`. */
+  readonly id: string
   readonly options: SourceOptions
   readonly approve: (index: UndoIndex) => Promise<boolean>
 }
@@ -52,10 +53,9 @@ export function undoCleanUp(hub: OpenHub, asked: UndoOptions): Promise<UndoOutco
 }
 
 async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Promise<UndoOutcome | undefined> {
-  const { source, paths, options, observer, signal, approve } = asked
+  const { id, source, paths, options, observer, signal, approve } = asked
   const listed = await listUndo(storeOf(hub, client), signal)
-  const wanted = options.undo ?? 'last'
-  const { index: newest } = chosen(listed, wanted)
+  const { index: newest } = chosen(listed, id)
   // A dry run opens the database only to check that the rows came from it. Skip this if the undo record does not
   // identify a database.
   const needsDatabase = newest.rows > 0 && (options.dryRun !== true || newest.database !== undefined)
@@ -64,7 +64,7 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
     : undefined
   try {
     const here = await database?.identity()
-    const { index } = here === undefined ? { index: newest } : chosen(listed, wanted, here)
+    const { index } = here === undefined ? { index: newest } : chosen(listed, id, here)
     const ports = { ...portsOf(hub, client, database, signal), isRestored: options.restored }
     await requireSameDatabase(index, ports)
     if (!(await approve(index))) return undefined

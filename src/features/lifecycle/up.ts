@@ -16,7 +16,6 @@ import {
   type ReadyOptions,
 } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
-import type { Approve } from '../../core/reconcile/plan-and-apply.ts'
 import { type OpenHub } from '../../core/runtime/open-hub.ts'
 import { portFor, settlePort } from '../../core/runtime/embedded/ports.ts'
 import { embeddedEndpoint, type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
@@ -110,26 +109,10 @@ export interface UpOptions extends OperationOptions {
 
 /**
  * Prepares the hub on a Vault that is already running. Returns undefined if the plan was not approved. The embedded
- * server needs no approval.
+ * server needs no approval. A user without the `operator` role gets as much done as their own role allows.
  * @throws {CommandError | VaultError}
  */
 export async function bringUpThere(
-  hub: OpenHub,
-  endpoint: Endpoint,
-  { overwrite = false, atOnce, observer, signal, approve }: UpOptions & { readonly approve: Approve },
-): Promise<UpReport | undefined> {
-  const resolved = resolveIncluded(hub)
-  return withVault({
-    hub,
-    endpoint,
-    observer,
-    signal,
-    work: (_, client) => prepareHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
-  })
-}
-
-/** Like `bringUpThere`, but a user without the `operator` role gets as much done as their own role allows. */
-export async function bringUpWithLogin(
   hub: OpenHub,
   endpoint: Endpoint,
   options: UpOptions & Pick<ReadyOptions, 'approve' | 'beforeConnecting'>,

@@ -51,6 +51,16 @@ export interface ServedUi {
    * undefined if every login fails, or if the web UI is served to other users.
    */
   handOver(): Promise<HandOver | undefined>
+  /**
+   * Writes the state file that lets a later `plenum ui` find this instance. Browser tabs opened after this call wait
+   * for `refreshIndexes` to finish.
+   */
+  announce(): void
+  /**
+   * Rebuilds the web UI's index of entries in each environment that uses the embedded server. Aborted by the `signal`
+   * option.
+   */
+  refreshIndexes(): Promise<void>
   close(): Promise<void>
 }
 
@@ -70,36 +80,14 @@ interface Site {
   isPublishing?: boolean
 }
 
-/** Extends `ServedUi` with operations for a local server. Only the `plenum ui` command uses these operations. */
-export interface UiServer extends ServedUi {
-  /**
-   * Writes the state file that lets a later `plenum ui` find this instance. Browser tabs opened after this call wait
-   * for `refreshIndexes` to finish.
-   */
-  announce(): void
-  /**
-   * Rebuilds the web UI's index of entries in each environment that uses the embedded server. Aborted by the `signal`
-   * option.
-   */
-  refreshIndexes(): Promise<void>
-}
-
 /**
- * Starts serving the web UI.
+ * Starts serving the web UI. A local server tries other ports if the default port is in use.
  * @throws {CommandError} if startup fails, for example because the selected environment's embedded server has never
  * run. If `url` is set, that server must also be running now.
  */
-export function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
-  return startUiServer(hub, options, listenAt)
-}
-
-/** Like `serveUi`, but a local server tries other ports if the default port is in use. */
-export function serveUiCommand(hub: OpenHub, options: ServeUiOptions): Promise<UiServer> {
-  return startUiServer(hub, options, (options.port ?? options.url) === undefined ? listenNear : listenAt)
-}
-
-async function startUiServer(hub: OpenHub, options: ServeUiOptions, listen: typeof listenAt): Promise<UiServer> {
+export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
   const { observer, signal, timeoutMs = 60_000 } = options
+  const listen = (options.port ?? options.url) === undefined ? listenNear : listenAt
   const place = uiAddressOf(options)
   const isPublic = place.publicOrigin !== undefined
   const page = loadStaticFiles(options.folder)

@@ -5,13 +5,9 @@ import { beforeAll, expect, it } from 'vitest'
 import { surveyLogs } from '../../../src/features/access/model/review.ts'
 import { Usage } from '../../../src/features/access/model/usage.ts'
 import { type AuditRecord, findLogs, readAuditLogs } from '../../../src/core/audit-log/index.ts'
-import {
-  changePerson,
-  requireRecentReview,
-  reviewAccess,
-  type ReviewOptions,
-  showAccess,
-} from '../../../src/api/index.ts'
+import { requireRecentReview, reviewAccess, type ReviewOptions } from '../../../src/features/access/review.ts'
+import { showAccess } from '../../../src/features/access/show.ts'
+import { changePerson } from '../../../src/features/people/people.ts'
 import { writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'

@@ -1,4 +1,4 @@
-/** Checks that `plenum adopt` and `import --finish` do not change the result of any lookup in any Airflow service. */
+/** Checks that `plenum adopt` and `import finish` do not change the result of any lookup in any Airflow service. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -318,6 +318,7 @@ it('repeats the options of the run in the commands that it prints', async () => 
 })
 
 const IMPORT = ['import', 'folder', '.', '--port', '0', '--yes']
+const FINISH = ['import', 'finish', 'folder', '.', '--port', '0', '--yes']
 const BACKEND = `AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend
       AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: cat /run/plenum/backend_kwargs.json`
 
@@ -331,23 +332,23 @@ it('import spells an ID as an f-string on PYTHONPATH looks it up', async () => {
   expect(filesOf(folder)['plenum.yaml']).toContain('Tide_Key')
 })
 
-it('import --finish keeps the copy that a service without the backend reads', async () => {
+it('import finish keeps the copy that a service without the backend reads', async () => {
   const unwired = `  worker:\n    ${IMAGE}\n    env_file: .env\n`
   const folder = project({ ...BASE, ...READS, 'compose.yaml': composeWith(BACKEND) + unwired })
   expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)
-  expect((await plenumIn(folder, ...IMPORT, '--finish')).text).toContain(
+  expect((await plenumIn(folder, ...FINISH)).text).toContain(
     'worker currently reads the variable tide_key from the environment',
   )
   expect(filesOf(folder)['.env']).toBe(BASE['.env'])
   writeFileSync(join(folder, 'compose.yaml'), composeWith(BACKEND))
-  expect((await plenumIn(folder, ...IMPORT, '--finish')).status).toBe(0)
+  expect((await plenumIn(folder, ...FINISH)).status).toBe(0)
   expect(filesOf(folder)['.env']).not.toContain('kanary')
 })
 
-it('import --finish keeps a variable that mounted code may look up in a spelling missing from Vault', async () => {
+it('import finish keeps a variable that mounted code may look up in a spelling missing from Vault', async () => {
   const compose = `${composeWith(BACKEND)}    volumes: [./pipeline:/opt/airflow/dags]\n`
   const folder = project({ ...BASE, 'compose.yaml': compose, 'pipeline/pit.py': dagWith('Variable.get(f"{a}_KEY")') })
   expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)
-  expect((await plenumIn(folder, ...IMPORT, '--finish')).text).toContain('TIDE_KEY from the environment, but would')
+  expect((await plenumIn(folder, ...FINISH)).text).toContain('TIDE_KEY from the environment, but would')
   expect(readFileSync(join(folder, '.env'), 'utf8')).toBe(BASE['.env'])
 })

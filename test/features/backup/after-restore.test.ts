@@ -14,7 +14,9 @@ import { readBackupStatus } from '../../../src/core/backups/status.ts'
 import { readUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'
 import { readCredentials } from '../../../src/core/runtime/credential-files.ts'
 import { withVault } from '../../../src/core/runtime/with-vault.ts'
-import { restoreBackup, silent, takeBackup } from '../../../src/api/index.ts'
+import { silent } from '../../../src/api/index.ts'
+import { restoreBackup } from '../../../src/features/backup/restore.ts'
+import { takeBackup } from '../../../src/features/backup/take.ts'
 import { objectPath } from '../../../src/hub/index.ts'
 import * as vault from '../../../src/vault/index.ts'
 import { backupsOf, REPORT, textsIn, valuesOf, writeValues } from '../../support/backup.helper.ts'
@@ -49,8 +51,7 @@ async function running(moreVariables = '', moreEnv = '', place = goodPlace()) {
 it('reapplies exactly the revocations made after the backup, when the store and the machine are lost', async () => {
   const { place, how, open, run, inVault, restore } = await running()
   await takeBackup(open(), how)
-  for (const name of ['leaver', 'victim', 'cleared'])
-    await run(`people add ${name} --right review --all-projects --yes`)
+  for (const name of ['leaver', 'victim', 'cleared']) await run(`people add ${name} --role review --all-projects --yes`)
   await run('revoke person:cleared --yes')
   await run('revoke person:cleared --lift --yes')
   const held = ['airflow', 'project-trading'].map((role) => ({
@@ -144,7 +145,7 @@ it('stays unfinished if declined or interrupted, until a rerun applies the revoc
   expect(await run('up --port 0 --detach', 1)).toContain('a restore has not finished')
   expect(await run('monitor --once', 1)).toContain('PlenumRestoreUnfinished')
   await run(restore, 2)
-  expect(await run(`${restore} --replace --yes`)).toMatch(
+  expect(await run(`${restore} --overwrite --yes`)).toMatch(
     new RegExp(
       `resuming the unfinished restore of ${name}[^]*is missing: only the copies in Vault[^]*reapplied after the restore: role:project-trading`,
     ),
@@ -241,7 +242,7 @@ it('lists stale and untested entries after a single or full restore, and revokes
   expect(ofOne).toMatch(/reapplied after the restore: variable:tide was revoked[^]*variable tide is stale/)
   expect(ofOne).not.toContain('manual')
   await run('down')
-  expect(await run(`${restore} --replace --yes`)).toMatch(/variable tide is stale[^]*variable manual was not tested/)
+  expect(await run(`${restore} --overwrite --yes`)).toMatch(/variable tide is stale[^]*variable manual was not tested/)
   expect(readFileSync(join(place.hub, 'key'), 'utf8')).toBe(current)
   await plenum(place, [...UP, '--detach'])
   expect(await run('monitor --once', 1)).toContain('PlenumLoginStale')
@@ -266,7 +267,7 @@ teams: apart\n`,
   await run('apply --yes')
   await run('revoke broker_password --yes')
   await run('down')
-  await run(`${restore} --replace --yes`)
+  await run(`${restore} --overwrite --yes`)
   expect((await copy()).kind).toBe('deleted')
   expect(await run('up --port 0 --detach', 1)).toMatch(/broker_password.*revoked/)
 })
@@ -330,7 +331,7 @@ it('warns that the next apply would delete a restored entry that is no longer de
   await run(`why ${id}`)
 })
 
-it.each(['--replace', '--entry trading/airflow_env'])(
+it.each(['--overwrite', '--entry trading/airflow_env'])(
   'does not bring a revoked variable back in a restore with %s',
   async (flags) => {
     const { place, how, open, run, restore } = await running()
@@ -338,8 +339,8 @@ it.each(['--replace', '--entry trading/airflow_env'])(
       await plenum(place, ['set', name, '--project', 'trading', '--yes'], { input: `planted-${name}` })
     await takeBackup(open(), how)
     await run('revoke TILL_KEY --yes')
-    if (flags === '--replace') await run('down')
-    await run(`${restore} ${flags} --yes`, flags === '--replace' ? 0 : 1)
+    if (flags === '--overwrite') await run('down')
+    await run(`${restore} ${flags} --yes`, flags === '--overwrite' ? 0 : 1)
     expect(await run('show TILL_KEY --reveal', 1)).toContain('has no value')
     expect(await run('show MAIL_KEY --reveal')).toBe('planted-MAIL_KEY\n')
   },

@@ -12,8 +12,9 @@ import { buffer } from 'node:stream/consumers'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { readKnownDestinations } from '../../../src/core/backups/known-destinations.ts'
 import { openDestination } from '../../../src/core/backups/open-destination.ts'
-import { findBackup } from '../../../src/features/backup/find.ts'
-import { listBackups, restoreBackup, takeBackup } from '../../../src/api/index.ts'
+import { findBackup, listBackups } from '../../../src/features/backup/find.ts'
+import { restoreBackup } from '../../../src/features/backup/restore.ts'
+import { takeBackup } from '../../../src/features/backup/take.ts'
 import { backupsOf } from '../../support/backup.helper.ts'
 import { goodPlace, plenum, useGoodPlace } from '../../support/hub-place.helper.ts'
 
@@ -114,7 +115,7 @@ it.each([
   const { hub, how } = await setUp(({ headers }) =>
     headers.authorization?.includes('/eu-west-1/s3/') ? inRegion[0] : moved,
   )
-  expect(await listBackups(hub, how)).toEqual([])
+  expect((await listBackups(hub, how)).described).toEqual([])
   inRegion.push(refusal(400, 'AuthorizationHeaderMalformed', '<Region>us-east-1</Region>'))
   await expect(listBackups(hub, how)).rejects.toThrow('the bucket is in region eu-west-1')
 })
@@ -134,7 +135,12 @@ it('backs up even if files cannot be fetched, reports them, and neither counts n
   expect(await run('list --from s3://safe')).toMatchObject({ status: 1, stderr: expect.stringContaining('2 of 4') })
   await expect(findBackup(hub, how)).rejects.toThrow('cannot determine the newest backup')
   denied.length = 0
-  expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([backup.name, names[3], names[2], names[0]])
+  expect((await listBackups(hub, how)).described.map(({ name }) => name)).toEqual([
+    backup.name,
+    names[3],
+    names[2],
+    names[0],
+  ])
 })
 
 it('reports when pruning only added a delete marker, or did nothing', async () => {

@@ -18,9 +18,12 @@ import { dirname, join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
 import { serveInMemoryCopy } from '../../../src/core/runtime/embedded/embedded.ts'
-import { listBackups, planHub, proveBackup, restoreBackup, silent, takeBackup } from '../../../src/api/index.ts'
+import { planHub, silent } from '../../../src/api/index.ts'
 import { withVault } from '../../../src/core/runtime/with-vault.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
+import { proveBackup } from '../../../src/features/backup/restore-test.ts'
+import { restoreBackup } from '../../../src/features/backup/restore.ts'
+import { takeBackup } from '../../../src/features/backup/take.ts'
 import {
   deleteSecretVersion,
   enableAuditDevice,
@@ -35,7 +38,7 @@ import { compareMounts } from '../../../src/features/backup/model/compare.ts'
 import { checkBackup } from '../../../src/core/health/backup.ts'
 import { createContext } from '../../../src/core/health/context.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
-import { findBackup } from '../../../src/features/backup/find.ts'
+import { findBackup, listBackups } from '../../../src/features/backup/find.ts'
 import { hasUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'
 import { changeBackupState, readBackupState } from '../../../src/core/backups/state.ts'
 
@@ -140,7 +143,7 @@ it("prunes the oldest backups, but keeps the restore-tested one, another store's
   writeFileSync(join(how.place, `${newer}.json`), JSON.stringify({ ...proven, name: newer, version: 3 }))
   await take()
   const last = await take()
-  expect((await listBackups(hub, how)).map(({ name }) => name)).toEqual([last.name, proven.name, foreign])
+  expect((await listBackups(hub, how)).described.map(({ name }) => name)).toEqual([last.name, proven.name, foreign])
   expect(readdirSync(how.place)).toHaveLength(7)
   expect(warnings).toContainEqual(expect.objectContaining({ code: 'backup-format' }))
   await expect(takeBackup(hub, { ...how, keep: 1, prove: true, seal: 'absent' })).rejects.toThrow(
@@ -247,13 +250,13 @@ it('rejects a backup that is stale, from another store, for another key or trunc
     return proveBackup(hub, { ...how, ...options }).catch(({ code }: { code: string }) => code)
   }
   expect(await codeWith({ markedAt: Date.now() })).toBe('backup-differs')
-  expect((await listBackups(hub, how))[0]?.proof).toBeUndefined()
+  expect((await listBackups(hub, how)).described[0]?.proof).toBeUndefined()
   expect(await codeWith({ origin: 'other' })).toBe('backup-foreign')
   expect(await codeWith({}, { identities: undefined })).toBe('identity-unusable')
   expect(await codeWith({}, { name: `../backups/${backup.name}` })).toBe('backup-unknown')
   truncateSync(`${file}.snap.age`, 1000)
   expect(await codeWith({})).toBe('backup-damaged')
-  expect((await listBackups(hub, how))[0]?.proof).toBeUndefined()
+  expect((await listBackups(hub, how)).described[0]?.proof).toBeUndefined()
   expect((await inVault((client) => readBackupState(client, hub.hub))).failed?.code).toBe('backup-damaged')
   await expect(takeBackup(hub, { ...how, place: `${file}.json` })).rejects.toMatchObject({ code: 'backup-place' })
 })
@@ -367,7 +370,9 @@ it('lists the changes of a backup, a restore test and a restore in a dry run', a
 it('reads data stored in format version 1', async () => {
   const { hub, how, inVault } = await laptop()
   const path = join(import.meta.dirname, '../../vectors/backup')
-  expect(await listBackups(hub, { ...how, place: path })).toMatchObject([{ server: 'plenum', proof: { entries: 3 } }])
+  expect((await listBackups(hub, { ...how, place: path })).described).toMatchObject([
+    { server: 'plenum', proof: { entries: 3 } },
+  ])
   const restoring = { ...hub, run: { ...hub.run, path, data: path } }
   expect(readFirstKeys(restoring, Buffer.from('a snapshot'))?.keys.map((key) => key.reveal())).toEqual(['share'])
   expect(() => readFirstKeys(restoring, Buffer.from('another'))).toThrow('another backup')

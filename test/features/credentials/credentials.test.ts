@@ -4,15 +4,12 @@ import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { listCredentials } from '../../../src/core/credentials/inventory.ts'
+import { renewCredentials } from '../../../src/features/credentials/renew.ts'
+import { retireSecretIds } from '../../../src/features/credentials/retire-chosen.ts'
+import { retireCredentials } from '../../../src/features/credentials/retire.ts'
 import { accessOf } from '../../../src/hub/index.ts'
-import {
-  listCredentials,
-  type Observer,
-  renewCredentials,
-  retireCredentials,
-  retireSecretIds,
-  silent,
-} from '../../../src/api/index.ts'
+import { type Observer, silent } from '../../../src/api/index.ts'
 import { issueDevPair } from '../../../src/base/system/issue-certificate.ts'
 import { readUses } from '../../../src/core/credentials/uses.ts'
 import { warnOfExpiringCredentials } from '../../../src/core/credentials/expiry-warnings.ts'

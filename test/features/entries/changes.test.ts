@@ -4,7 +4,7 @@
 import { hostname, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { entryHistory, hubHistory } from '../../../src/api/index.ts'
+import { entryHistory, hubHistory } from '../../../src/features/entries/history.ts'
 import { CANARY, clean, EntriesHub } from '../../support/entries.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { field } from '../../support/target.helper.ts'

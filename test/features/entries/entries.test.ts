@@ -5,7 +5,9 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { entryHistory, importSource, listEntries } from '../../../src/api/index.ts'
+import { importSource } from '../../../src/api/index.ts'
+import { entryHistory } from '../../../src/features/entries/history.ts'
+import { listEntries } from '../../../src/features/entries/list.ts'
 import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
 

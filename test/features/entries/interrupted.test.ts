@@ -1,6 +1,6 @@
 /** Tests the single-entry commands after an interruption, and from an outdated checkout. */
 import { afterEach, expect, it, vi } from 'vitest'
-import { revoke } from '../../../src/api/index.ts'
+import { revoke } from '../../../src/features/revoke/revoke.ts'
 import { VaultClient, VaultError } from '../../../src/vault/index.ts'
 import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'

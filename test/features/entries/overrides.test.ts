@@ -1,7 +1,11 @@
 /** Tests the plan and the entry commands in a hub with per-environment overrides. */
 import { describe, expect, it } from 'vitest'
+import { addEntry } from '../../../src/features/entries/add.ts'
+import { removeEntry } from '../../../src/features/entries/remove.ts'
+import { renameEntry } from '../../../src/features/entries/rename.ts'
+import { restoreEntry } from '../../../src/features/entries/restore.ts'
 import { PLAIN } from '../../../src/terminal/screen.ts'
-import { addEntry, planHub, removeEntry, renameEntry, restoreEntry, sensitive } from '../../../src/api/index.ts'
+import { planHub, sensitive } from '../../../src/api/index.ts'
 import { openImportHub } from '../../../src/features/import/import-hub.ts'
 import { renderPlan } from '../../../src/core/plan/index.ts'
 import { HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'

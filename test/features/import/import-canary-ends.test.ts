@@ -66,8 +66,8 @@ describe('a fake Vault server', () => {
   it('returns values in unexpected parts of a read response', async () => {
     const hub = plantedHub('reads')
     const vault = await newVault()
-    const words = ['import', 'env-file', '.env', '--debug', '--name', 'reads']
-    expectDone(await plenum({ hub, env: inVault(vault) }, ...words, '--yes'), [0])
+    const words = ['env-file', '.env', '--debug']
+    expectDone(await plenum({ hub, env: inVault(vault) }, 'import', ...words, '--name', 'reads', '--yes'), [0])
     const isRead: Meddle = ({ method, url = '' }) => method === 'GET' && url.startsWith('/v1/secret/data/')
     for (const text of [
       JSON.stringify({
@@ -80,7 +80,7 @@ describe('a fake Vault server', () => {
         vault,
         echo(() => ({ status: 200, text }), isRead),
       )
-      expectDone(await plenum({ hub, env: inVault(vault, address) }, ...words, '--check'), [1])
+      expectDone(await plenum({ hub, env: inVault(vault, address) }, 'import', 'check', ...words), [1])
     }
     // The undo record of a clean-up contains the contents of the files.
     const isKept: Meddle = ({ method, url = '' }) => method === 'POST' && /\/plenum\/[^/]+\/undo\//.test(url)
@@ -88,7 +88,7 @@ describe('a fake Vault server', () => {
       vault,
       echo((body) => errorsOf(500, body), isKept),
     )
-    const ran = await plenum({ hub, env: inVault(vault, refusing) }, ...words, '--finish', '--yes')
+    const ran = await plenum({ hub, env: inVault(vault, refusing) }, 'import', 'finish', ...words, '--yes')
     expectDone(ran, [1])
     expect(ran.errors).not.toContain('cleaned up')
   })

@@ -44,19 +44,27 @@ usePlantedPlace()
 interface Source {
   readonly name: string
   readonly args: readonly string[]
+  /** The options with which `import undo` finds the source's database. */
+  readonly undoWith?: readonly string[]
   /** The minimum number of entries that must be imported. */
   readonly brings: number
   /** Whether to use the hub's embedded server instead of an external Vault. */
   readonly isEmbedded?: boolean
-  /** Whether the source has anything for `--finish` to remove. */
+  /** Whether the source has anything for `import finish` to remove. */
   readonly isCleanedUp?: boolean
   /** Whether each command runs in its own process, so that anything it leaves behind on exit is searched too. */
   readonly isOwnProcess?: boolean
 }
 
 const SOURCES: readonly Source[] = [
-  { name: 'folder', args: ['.'], brings: 19, isEmbedded: true, isCleanedUp: true },
-  { name: 'airflow-db', args: ['--airflow-home', 'airflow'], brings: 5, isCleanedUp: true },
+  { name: 'folder', args: ['.'], undoWith: ['--folder', '.'], brings: 19, isEmbedded: true, isCleanedUp: true },
+  {
+    name: 'airflow-db',
+    args: ['--airflow-home', 'airflow'],
+    undoWith: ['--airflow-home', 'airflow'],
+    brings: 5,
+    isCleanedUp: true,
+  },
   { name: 'env-file', args: ['.env'], brings: 4, isCleanedUp: true, isOwnProcess: true },
   {
     name: 'compose',
@@ -76,9 +84,9 @@ const SOURCES: readonly Source[] = [
 const FOLDERS = ['--prefix', 'airflow', '--projects-path', 'airflow/projects']
 
 describe('every source, with every option', () => {
-  it.for(SOURCES)('$name', async ({ name, args, brings, isEmbedded, isCleanedUp, isOwnProcess }) => {
+  it.for(SOURCES)('$name', async ({ name, args, isEmbedded, isCleanedUp, ...rest }) => {
     const env = { ...inEnvironment(ENVIRONMENT), ...(isEmbedded === true ? {} : inVault(await newVault())) }
-    const finished = await inEveryWay({ hub: plantedHub(name), env, words: [name, ...args], brings, isOwnProcess })
+    const finished = await inEveryWay({ hub: plantedHub(name), env, words: [name, ...args], ...rest })
     expect(finished.errors).toMatch(
       isCleanedUp === true ? /^cleaned up/m : /^(?:cleaned up|nothing to clean up|nothing was removed)/m,
     )
@@ -101,13 +109,15 @@ describe('every source, with every option', () => {
 
 interface EveryWay extends Call {
   readonly words: readonly string[]
+  readonly undoWith?: readonly string[]
   readonly brings: number
 }
 
-/** Runs an import with each of its options. Returns what `--finish` printed. */
-async function inEveryWay({ words, brings, ...call }: EveryWay): Promise<Ran> {
+/** Runs an import with each of its options. Returns what `import finish` printed. */
+async function inEveryWay({ words, undoWith = [], brings, ...call }: EveryWay): Promise<Ran> {
+  const run = (...more: readonly string[]): Promise<Ran> => plenum(call, 'import', ...more, '--port', '0')
   const act = (...more: readonly string[]): Promise<Ran> =>
-    plenum(call, 'import', ...words, '--port', '0', '--name', `planted_${call.hub.slice(work.length + 1)}`, ...more)
+    run(...words, '--name', `planted_${call.hub.slice(work.length + 1)}`, ...more)
   expectDone(await act('--dry-run', '--trust', '--report', 'report.json', '--all'))
   const brought = await act('--yes', '--json', '--debug', '--report', 'report.md')
   expectDone(brought)
@@ -115,11 +125,11 @@ async function inEveryWay({ words, brings, ...call }: EveryWay): Promise<Ran> {
   const kinds = (outcome?.proof ?? []).map((one) => one.outcome.kind)
   expect(new Set(kinds), brought.errors).toEqual(new Set(['equal']))
   expect(kinds.length, brought.errors).toBeGreaterThanOrEqual(brings)
-  expectDone(await act('--check', '--report', 'report.txt', '--debug'))
-  expectDone(await act('--finish', '--dry-run', '--trust'))
-  const finished = await act('--finish', '--yes', '--debug')
+  expectDone(await run('check', ...words, '--report', 'report.txt', '--debug'))
+  expectDone(await run('finish', ...words, '--dry-run', '--trust'))
+  const finished = await run('finish', ...words, '--yes', '--debug')
   expectDone(finished)
-  expectDone(await act('--undo', '--yes', '--json', '--debug'))
+  expectDone(await run('undo', ...undoWith, '--yes', '--json', '--debug'))
   return finished
 }
 
@@ -260,15 +270,15 @@ describe('bad input', () => {
     expectDone(await tryOut(hub, {}, 'folder', '.', '--prefer', 'compose', '--json'))
     const vault = await newVault()
     const bring = (...words: readonly string[]): Promise<Ran> =>
-      plenum({ hub, env: inVault(vault) }, 'import', 'env-file', '.env', '--name', 'differing', '--debug', ...words)
-    expectDone(await bring('--yes'), [0])
+      plenum({ hub, env: inVault(vault) }, 'import', ...words, '.env', '--debug')
+    expectDone(await bring('env-file', '--name', 'differing', '--yes'), [0])
     write('.env', plain('DiffThird'))
     const inThe = 'airflow/variables/differing'
     await writeSecret(vault.client, 'secret', inThe, sensitive({ value: plain('DiffVault') }), 1)
-    expectDone(await bring('--check'), [1])
-    expectDone(await bring('--finish', '--yes'), [1])
-    expectDone(await bring('--yes', '--json'))
-    expectDone(await bring('--overwrite', '--yes'), [0])
+    expectDone(await bring('check', 'env-file'), [1])
+    expectDone(await bring('finish', 'env-file', '--yes'), [1])
+    expectDone(await bring('env-file', '--yes', '--json'))
+    expectDone(await bring('env-file', '--overwrite', '--yes'), [0])
   })
 })
 

@@ -1,5 +1,5 @@
 /**
- * Tests a clean-up (`--finish`) that is killed partway. Running the same command again must resume it, one undo must
+ * Tests a clean-up (`import finish`) that is killed partway. Running the same command again must resume it, one undo must
  * restore everything byte for byte, and no unneeded undo record may remain. Runs on a copy of examples/before-plenum
  * with an external Vault.
  */
@@ -146,12 +146,5 @@ describe('a clean-up', () => {
       0,
       expect.stringContaining('--restored has no effect on `plenum import undo list`'),
     ])
-  })
-
-  it('rejects invalid combinations of options', async () => {
-    for (const args of [['--list'], ['--forget', 'x'], ['--undo', '--list', '--forget', 'x']]) {
-      const ran = await plenum(args)
-      expect([args, ran.status]).toEqual([args, 2])
-    }
   })
 })

@@ -90,22 +90,20 @@ it('imports what Helm renders, and cleans up the values once they set the backen
   write('values.yaml', VALUES)
   const piped = await plenum('import helm - --yes', { input: render(cwd) })
   expect(piped).toMatchObject({ status: 0, output: expect.stringContaining('4 become 4 entries') })
-  expect(await plenum('import helm values.yaml --check')).toMatchObject({ status: 0 })
-  expect((await plenum('import helm values.yaml --finish --yes')).output).toContain(
-    'no Vault backend in its Helm values',
-  )
+  expect(await plenum('import check helm values.yaml')).toMatchObject({ status: 0 })
+  expect((await plenum('import finish helm values.yaml --yes')).output).toContain('no Vault backend in its Helm values')
   expect(read('values.yaml')).toBe(VALUES)
 
   const wired = VALUES + backend('values')
   write('values.yaml', wired)
-  for (const how of ['blank', 'remove']) {
-    expect(await plenum(`import helm values.yaml --finish ${how} --yes`)).toMatchObject({ status: 0 })
+  for (const how of ['--yes', '--remove --yes']) {
+    expect(await plenum(`import finish helm values.yaml ${how}`)).toMatchObject({ status: 0 })
     const rendered = render(cwd).replaceAll(/# .*/g, '')
     expect(rendered).not.toMatch(/planted|_CARGO|_PILOT|TIDE|BERTH/)
     expect(rendered).toMatch(/CARGO_URL"?: ?(?:""|'')/)
     // The Secret must remain, because `extraEnvFrom` still refers to it.
     expect(rendered).toMatch(/kind: Secret\nmetadata:\n +name: "?more"?\n/)
-    expect(await plenum('import helm values.yaml --undo --yes')).toMatchObject({ status: 0 })
+    expect(await plenum('import undo --yes')).toMatchObject({ status: 0 })
     expect(read('values.yaml')).toBe(wired)
   }
 })
@@ -116,7 +114,7 @@ it('keeps values that the backend would not find, or that other pods need', asyn
   expect(await plenum('import helm values.yaml --yes')).toMatchObject({ status: 0 })
   const finish = async (values: string): Promise<string> => {
     write('values.yaml', VALUES + values)
-    return (await plenum('import helm values.yaml --finish remove --yes')).output
+    return (await plenum('import finish helm values.yaml --remove --yes')).output
   }
   const bare = `config: { secrets: { backend: ${BACKEND} } }\n`
   for (const elsewhere of [bare, backend('legacy'), backend('stays', { url: 'https://other.example' })]) {
@@ -132,12 +130,12 @@ it('keeps values that the backend would not find, or that other pods need', asyn
   expect(read('values.yaml').match(/planted-\w+/g)).toEqual(['planted-cargo'])
 
   writeFileSync(join(cwd, 'values.yaml'), `\uFEFF${VALUES}${backend('stays')}`, 'utf16le')
-  expect((await plenum('import helm values.yaml --finish --yes')).output).toContain('does not edit UTF-16')
+  expect((await plenum('import finish helm values.yaml --yes')).output).toContain('does not edit UTF-16')
 })
 
 it('rejects empty input on stdin', async () => {
   const input = 'apiVersion: v1\nkind: List\nitems: []\n'
-  expect(await makeHub('list').plenum('import helm - --check', { input })).toMatchObject({
+  expect(await makeHub('list').plenum('import check helm -', { input })).toMatchObject({
     status: 1,
     output: expect.stringContaining('nothing was checked'),
   })
@@ -194,7 +192,7 @@ it('decrypts a file only if it is specified and a key is available, and never re
   for (const [file, [source]] of Object.entries(files)) {
     const before = read(file)
     expect(await plenum(`import ${source} ${file} --yes`, { env })).toMatchObject({ status: 0 })
-    expect((await plenum(`import ${source} ${file} --finish --yes`, { env })).output).toContain(`sops edit ${file}`)
+    expect((await plenum(`import finish ${source} ${file} --yes`, { env })).output).toContain(`sops edit ${file}`)
     expect(read(file)).toBe(before)
   }
   expect(read('plenum.yaml')).toMatch(/cargo[^]* j:[^]* e:|cargo[^]* e:[^]* j:/)

@@ -60,7 +60,7 @@ it.each([
   expect(ids(again)).toEqual(ids(first))
   expect(again.outcome.application.done).toEqual([])
   expect(readFileSync(join(work, 'plenum.yaml'), 'utf8')).toBe(declared)
-  await imported('env-file', '.env', '--finish', 'remove')
+  await imported('finish', 'env-file', '.env', '--remove')
   expect(readFileSync(join(work, '.env'), 'utf8')).toBe('')
 })
 

@@ -46,11 +46,11 @@ async function plenum(...args: readonly string[]): Promise<Ran> {
 }
 
 const file = (name: string): string => readFileSync(join(hub, name), 'utf8')
-const folder = ['import', 'folder', '.', '--dags', 'dags', '--port', '0'] as const
+const folder = ['folder', '.', '--dags', 'dags', '--port', '0'] as const
 
 describe('a hub before Plenum', () => {
   it('is previewed by a dry run, which writes nothing', async () => {
-    const ran = await plenum(...folder, '--dry-run')
+    const ran = await plenum('import', ...folder, '--dry-run')
     expect(ran.status, ran.stderr).toBe(0)
     expect(ran.stderr).toContain('nothing was changed')
     expect(ran.stdout).toMatch(/\+ connection +broker_api/)
@@ -58,13 +58,13 @@ describe('a hub before Plenum', () => {
   })
 
   it('is not changed without confirmation, and the error suggests --yes outside a terminal', async () => {
-    const ran = await plenum(...folder)
+    const ran = await plenum('import', ...folder)
     expect(ran.status).toBe(2)
     expect(ran.stderr).toContain('pass --yes')
   })
 
   it('is imported by one command, and every entry is verified', async () => {
-    const ran = await plenum(...folder, '--yes')
+    const ran = await plenum('import', ...folder, '--yes')
     expect(ran.status, `${ran.stderr}${ran.stdout}`).toBe(0)
     expect(ran.stderr).toMatch(/(\d+) of \1 entries read back from Vault/)
     expect(ran.stderr).toContain('wrote plenum.yaml')
@@ -86,7 +86,7 @@ describe('a hub before Plenum', () => {
 
   it('is not changed by a second import', async () => {
     const before = file('plenum.yaml')
-    const ran = await plenum(...folder, '--yes', '--json')
+    const ran = await plenum('import', ...folder, '--yes', '--json')
     expect(ran.status, ran.stderr).toBe(0)
     const document = JSON.parse(ran.stdout) as { outcome: { application: { done: unknown[] }; proof: unknown[] } }
     expect(document.outcome.application.done).toEqual([])
@@ -95,10 +95,10 @@ describe('a hub before Plenum', () => {
   })
 
   it('can be checked at any time, and a changed source is detected', async () => {
-    expect((await plenum(...folder, '--check')).status).toBe(0)
+    expect((await plenum('import', 'check', ...folder)).status).toBe(0)
     const env = file('.env')
     writeFileSync(join(hub, '.env'), env.replace('mft-example-55b0c1', 'mft-example-changed'))
-    const ran = await plenum(...folder, '--check')
+    const ran = await plenum('import', 'check', ...folder)
     writeFileSync(join(hub, '.env'), env)
     expect(ran.status).toBe(1)
     expect(ran.stderr).toMatch(/x variable +market_feed_token +differs from the source: value/)
@@ -106,7 +106,7 @@ describe('a hub before Plenum', () => {
 
   it('is not cleaned up while Airflow has no secrets backend', async () => {
     const before = [file('.env'), file('docker-compose.yml')]
-    const ran = await plenum(...folder, '--finish', '--yes')
+    const ran = await plenum('import', 'finish', ...folder, '--yes')
     expect(ran.stderr).toMatch(
       /warning: no service sets AIRFLOW__SECRETS__BACKEND, so Airflow \(scheduler, api-server\)/,
     )
@@ -117,17 +117,17 @@ describe('a hub before Plenum', () => {
   it('is cleaned up, and restored byte for byte', async ({ skip }) => {
     needs('python3', skip)
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND=${BACKEND}\n`)
-    expect((await plenum(...folder, '--finish', '--yes')).stdout).toContain(
+    expect((await plenum('import', 'finish', ...folder, '--yes')).stdout).toContain(
       'backend_kwargs setting does not point to this entry',
     )
     const kwargs = '{"connections_path":"airflow/connections","variables_path":"airflow/variables"}'
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND_KWARGS=${kwargs}\n`)
     const before = [file('.env'), file('docker-compose.yml')]
-    const shown = await plenum(...folder, '--finish', '--dry-run')
+    const shown = await plenum('import', 'finish', ...folder, '--dry-run')
     expect(shown.status, shown.stderr).toBe(0)
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
 
-    const ran = await plenum(...folder, '--finish', '--yes')
+    const ran = await plenum('import', 'finish', ...folder, '--yes')
     expect(ran.stderr).toMatch(/cleaned up: .*\n.*`plenum import undo \S+ --folder \.`/)
     // The order gateway still reads its keys from the environment, so they are not removed.
     const ofGateway = ['exk-example-9f3a77d21c', 'correct horse # example', 'gws-example-0c44a1be93']
@@ -135,21 +135,21 @@ describe('a hub before Plenum', () => {
       expect((file('.env') + file('docker-compose.yml')).includes(secret), secret).toBe(ofGateway.includes(secret))
     expect(ran.stdout).toMatch(/= GATEWAY_SIGNING_SECRET +docker-compose\.yml:\d+:\d+: still used by order-gateway/)
 
-    const moved = await plenum(...folder, '--finish', '--moved', 'EXCHANGE_*', '--moved', 'GATEWAY_*', '--yes')
+    const moved = await plenum('import', 'finish', ...folder, '--moved', 'EXCHANGE_*', '--moved', 'GATEWAY_*', '--yes')
     expect(moved.stderr).toMatch(/cleaned up: /)
     for (const secret of SECRETS) expect(file('.env') + file('docker-compose.yml')).not.toContain(secret)
     expect(file('docker-compose.yml')).toContain('- GATEWAY_PORT=7070')
-    expect((await plenum(...folder, '--undo', '--yes')).status).toBe(0)
+    expect((await plenum('import', 'undo', '--folder', '.', '--port', '0', '--yes')).status).toBe(0)
     // Files that the clean-up does not edit are listed as manual steps.
     expect(ran.stderr).toMatch(/manual step: connections\.json/)
     expect(file('.env')).toContain('LOG_LEVEL=INFO')
     const left = await plenum('import', 'airflow-db', '--airflow-home', 'airflow', '--port', '0', '--dry-run', '--json')
     expect(JSON.parse(left.stdout)).toMatchObject({ counts: { taken: 0 } })
 
-    const undone = await plenum(...folder, '--undo', '--yes')
+    const undone = await plenum('import', 'undo', '--folder', '.', '--port', '0', '--yes')
     expect(undone.status, undone.stderr).toBe(0)
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
-    expect((await plenum(...folder, '--check')).status).toBe(0)
+    expect((await plenum('import', 'check', ...folder)).status).toBe(0)
   })
 
   it('keeps the encoding of its plenum.yaml when an import adds to it', async () => {

@@ -1,5 +1,5 @@
 /**
- * Two Airflow databases that have one row in common are imported into one hub and cleaned up. `--undo` must restore
+ * Two Airflow databases that have one row in common are imported into one hub and cleaned up. `import undo` must restore
  * only each database's own rows. Common rows occur in practice, because Airflow's default connections have the same ids
  * everywhere.
  */
@@ -31,8 +31,6 @@ afterAll(async () => {
   rmSync(work, { recursive: true, force: true })
 })
 
-const plenum = (dsn: string, ...args: string[]) => importWith('airflow-db', '--dsn', dsn, ...args)
-
 function importWith(...args: string[]): Promise<Ran> {
   return runPlenum(['import', ...args], {
     cwd: hub,
@@ -51,15 +49,15 @@ it('restores only its own rows to each database', async () => {
     expect(ran.status, `${ran.stdout}${ran.stderr}`).toBe(0)
     return ran
   }
-  for (const dsn of [one, two]) await well(plenum(dsn, '--project', 'trading', '--yes'))
-  await well(plenum(one, '--project', 'trading', '--finish=remove', '--yes'))
+  for (const dsn of [one, two]) await well(importWith('airflow-db', '--dsn', dsn, '--project', 'trading', '--yes'))
+  await well(importWith('finish', 'airflow-db', '--dsn', one, '--project', 'trading', '--remove', '--yes'))
   const finished = await well(
     importWith('finish', 'airflow-db', '--dsn', two, '--project', 'trading', '--remove', '--yes'),
   )
   expect(finished.stderr).toMatch(/`plenum import undo \S+ --dsn URL`/)
   expect([await rowsOf(one), await rowsOf(two)]).toEqual([[], []])
 
-  const listed = await well(plenum(one, '--undo', '--list', '--json'))
+  const listed = await well(importWith('undo', 'list', '--json'))
   const { records } = JSON.parse(listed.stdout) as { records: { id: string; database: string }[] }
   const labels = [two, one].map((dsn) => `SQLite file ${dsn.replace('sqlite:///', '')}`)
   expect(records.map(({ database }) => database)).toEqual(labels)
@@ -70,16 +68,16 @@ it('restores only its own rows to each database', async () => {
   expect(wrong.stderr).toContain(`from ${labels[0]}, not from ${labels[1]}`)
   expect([await rowsOf(one), await rowsOf(two)]).toEqual([[], []])
 
-  await well(plenum(one, '--undo', '--yes'))
+  await well(importWith('undo', '--dsn', one, '--yes'))
   expect([await rowsOf(one), await rowsOf(two)]).toEqual([whole, []])
-  const none = await plenum(one, '--undo', '--yes')
+  const none = await importWith('undo', '--dsn', one, '--yes')
   expect([none.status, none.stderr]).toEqual([1, expect.stringContaining('finish-other-database')])
 
   // Simulate that the second database has since been reset, and that a new row has an old row's id.
   const moved = await journalPlace.make(
     `${createTables('sqlite', '3.3')}INSERT INTO variable (key, val, is_encrypted) VALUES ('new', 'x', 0);`,
   )
-  expect((await plenum(moved, '--undo', '--yes')).stderr).toContain('--restored')
+  expect((await importWith('undo', '--dsn', moved, '--yes')).stderr).toContain('--restored')
   await well(importWith('undo', '--dsn', moved, '--restored', '--yes'))
   expect(await rowsOf(moved)).toEqual([{ key: 'new', val: 'x' }, ...whole])
 })

@@ -164,14 +164,14 @@ describe('declaring an environment', () => {
   })
 })
 
-it('import --check and --finish detect the project of the import, or require --project', async () => {
+it('import check and finish detect the project of the import, or require --project', async () => {
   const place = folderWith({ 'a.env': 'API_TOKEN=planted-a-1234567890\n', 'b.env': 'B_TOKEN=planted-b-1234567890\n' })
-  const run = (file: string, ...args: string[]) => plenum(place, ['import', 'env-file', file, '--port', '0', ...args])
-  await run('a.env', '--project', 'trading', '--yes')
-  expect((await run('a.env', '--check')).status).toBe(0)
-  expect((await run('b.env', '--check')).status).toBe(1)
-  await run('b.env', '--project', 'billing', '--yes')
-  expectRefusal(await run('a.env', '--finish', '--yes'), {
+  const run = (line: string) => plenum(place, ['import', ...line.split(' '), '--port', '0'])
+  await run('env-file a.env --project trading --yes')
+  expect((await run('check env-file a.env')).status).toBe(0)
+  expect((await run('check env-file b.env')).status).toBe(1)
+  await run('env-file b.env --project billing --yes')
+  expectRefusal(await run('finish env-file a.env --yes'), {
     message: /the --project that you used for the import.*trading, billing/,
     status: 2,
   })

@@ -8,17 +8,16 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import {
   applyHub,
-  bringUpThere,
   importSource,
   isVerified,
   type OpenHub,
   openHub,
-  placeToBringUp,
   type Plan,
   planHub,
   silent,
   verifyOpenHub,
 } from '../../../src/api/index.ts'
+import { bringUpThere, placeToBringUp } from '../../../src/features/lifecycle/up.ts'
 import { openTarget, type Target } from '../../support/target.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-projects-'))

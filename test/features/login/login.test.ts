@@ -5,7 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFile
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
-import { changePerson } from '../../../src/api/index.ts'
+import { changePerson } from '../../../src/features/people/people.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { field } from '../../support/target.helper.ts'

@@ -4,13 +4,13 @@
  */
 import { inspect } from 'node:util'
 import { beforeAll, expect, it, vi } from 'vitest'
+import type { PersonChange } from '../../../src/core/people/person.ts'
 import {
   changePerson,
   listPeople,
-  type PersonChange,
   type PersonChanged,
   type PersonOptions,
-} from '../../../src/api/index.ts'
+} from '../../../src/features/people/people.ts'
 import { deletePolicy, readAuthMounts, readPolicy, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf, unwrap } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'

@@ -1,6 +1,9 @@
 /** Promotes and compares environment variables by name. */
 import { expect, it } from 'vitest'
-import * as plenum from '../../../src/api/index.ts'
+import { sensitive } from '../../../src/api/index.ts'
+import { compareEnvironments } from '../../../src/features/promote/compare.ts'
+import type { PromoteOptions } from '../../../src/features/promote/promote.ts'
+import { revoke } from '../../../src/features/revoke/revoke.ts'
 import { readSecret } from '../../../src/vault/index.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
@@ -32,12 +35,12 @@ projects:
   return {
     hub,
     inProd: async () => (await readSecret(clientOf('prod'), hub.name, 'projects/shop/airflow_env')).data.reveal(),
-    actions: async (options: Partial<plenum.PromoteOptions>) =>
+    actions: async (options: Partial<PromoteOptions>) =>
       (await hub.promote({ ...SHARE, ...options })).plan.steps.map(
         ({ id, envVars, action }) => `${action} ${envVars ?? id}`,
       ),
     compare: async (...names: string[]) =>
-      clean(await plenum.compareEnvironments([hub.open('dev'), hub.open('prod')], { ...HOW, names })),
+      clean(await compareEnvironments([hub.open('dev'), hub.open('prod')], { ...HOW, names })),
   }
 }
 
@@ -53,7 +56,7 @@ it('holds back a secret variable, but not a setting, unless a value is entered',
   const how = { ids: ['RETRIES', 'TILL_KEY'], shareSecrets: false }
   expect(await actions(how)).toEqual(['create RETRIES', 'held TILL_KEY'])
   expect(await inProd()).toEqual({ RETRIES: '3' })
-  await actions({ ...how, prompts: { offer: async () => true, ask: async () => plenum.sensitive(`${CANARY}-own`) } })
+  await actions({ ...how, prompts: { offer: async () => true, ask: async () => sensitive(`${CANARY}-own`) } })
   expect(await inProd()).toEqual({ RETRIES: '3', TILL_KEY: `${CANARY}-own` })
 })
 
@@ -70,7 +73,7 @@ it("keeps the target's other variables, and replaces its own value only with --o
 it('does not promote a revoked value, by name or with all entries', async () => {
   const { hub, actions, inProd } = await hubWith()
   await hub.promote(SHARE)
-  await plenum.revoke(hub.open('prod'), 'TILL_KEY', HOW)
+  await revoke(hub.open('prod'), 'TILL_KEY', HOW)
   expect(await actions({ ids: ['TILL_KEY'], overwrite: true })).toEqual(['blocked TILL_KEY'])
   await hub.promote(SHARE)
   expect(await inProd()).toEqual({ MAIL_KEY: DEV.MAIL_KEY, RETRIES: '3' })
@@ -79,7 +82,7 @@ it('does not promote a revoked value, by name or with all entries', async () => 
 it("does not take a variable from the target when the source's value is revoked", async () => {
   const { hub, inProd } = await hubWith()
   await hub.promote(SHARE)
-  await plenum.revoke(hub.open('dev'), 'TILL_KEY', HOW)
+  await revoke(hub.open('dev'), 'TILL_KEY', HOW)
   await hub.promote(SHARE)
   expect(await inProd()).toEqual(DEV)
 })

@@ -2,9 +2,9 @@
  * Tests `promote` and `compare` between two servers. The helper checks that the canary secret appears in none of their
  * output.
  */
+import type { Promotion } from '../../../src/features/promote/promote.ts'
 import { readChangeRecord, withoutRecords } from '../../../src/hub/formats/change-records.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { Promotion } from '../../../src/api/index.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
 import { forgetSession, saveSession } from '../../../src/core/runtime/saved-session.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'

@@ -1,7 +1,12 @@
 /** Tests what a promotion must not put into the target: the source's hosts and secrets, and other branches' entries. */
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import * as plenum from '../../../src/api/index.ts'
+import { sensitive } from '../../../src/api/index.ts'
+import { addEntry } from '../../../src/features/entries/add.ts'
+import { renameEntry } from '../../../src/features/entries/rename.ts'
+import { restoreEntry } from '../../../src/features/entries/restore.ts'
+import type { Promotion } from '../../../src/features/promote/promote.ts'
+import type { TargetPrompts } from '../../../src/features/promote/reused-values.ts'
 import { environmentPath, leasePath } from '../../../src/hub/access/record-rules.ts'
 import { readSecretVersions } from '../../../src/vault/index.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
@@ -14,10 +19,10 @@ const DEV = { conn_type: 'postgres', host: 'localhost', login: 'app', password: 
 const OWN = { host: 'db.example.com', password: `${CANARY}-prod` }
 const PROD = { ...DEV, ...OWN }
 
-const actions = ({ plan }: plenum.Promotion) => Object.fromEntries(plan.steps.map(({ id, action }) => [id, action]))
+const actions = ({ plan }: Promotion) => Object.fromEntries(plan.steps.map(({ id, action }) => [id, action]))
 const inProd = (hub: TwoVaults, id = 'db') => hub.versions('prod', `connections/${id}`)
-const entering = (answers: Record<string, string>): { prompts: plenum.TargetPrompts } => ({
-  prompts: { offer: async () => true, ask: async ({ field }) => plenum.sensitive(answers[field] ?? '') },
+const entering = (answers: Record<string, string>): { prompts: TargetPrompts } => ({
+  prompts: { offer: async () => true, ask: async ({ field }) => sensitive(answers[field] ?? '') },
 })
 
 async function hubWith(...versions: Record<string, string>[]): Promise<TwoVaults> {
@@ -51,9 +56,9 @@ describe('values entered for the target', () => {
     await hub.set('prod', 'db', 'password', password)
     await hub.promote()
     await hub.set('dev', 'db', 'schema', 'sales')
-    await plenum.renameEntry(hub.open('dev'), 'db', 'dwh', HOW)
+    await renameEntry(hub.open('dev'), 'db', 'dwh', HOW)
     expect(actions(await hub.promote())).toMatchObject({ dwh: 'blocked' })
-    await plenum.renameEntry(hub.open('prod'), 'connection:db', 'dwh', HOW)
+    await renameEntry(hub.open('prod'), 'connection:db', 'dwh', HOW)
     await hub.promote()
     expect(await inProd(hub, 'dwh')).toEqual([PROD, { ...PROD, password }, { ...PROD, password, schema: 'sales' }])
 
@@ -95,7 +100,7 @@ projects:
     const answers = ['-----BEGIN PRIVATE KEY-----', '']
     await hub.promote({
       shareSecrets: true,
-      prompts: { offer: async () => true, ask: async () => plenum.sensitive(answers.shift() ?? '') },
+      prompts: { offer: async () => true, ask: async () => sensitive(answers.shift() ?? '') },
     })
     expect(answers).toEqual([])
     expect(JSON.stringify(await inProd(hub))).not.toContain('BEGIN')
@@ -150,14 +155,14 @@ it("copies another branch's entries only by name, and a UI's entries always", as
   const hub = await hubWith()
   const main = hub.text()
   await hub.put('plenum.yaml', main.replace('one: x', 'one: x, applied: y')).apply('dev')
-  await plenum.addEntry(hub.open('dev'), { kind: 'variable', id: 'added', value: plenum.sensitive('z') }, HOW)
+  await addEntry(hub.open('dev'), { kind: 'variable', id: 'added', value: sensitive('z') }, HOW)
   hub.put('plenum.yaml', main)
   for (const id of ['ui', 'unmarked']) await hub.write('dev', id, 'ab')
   await hub.post('dev', 'metadata', 'variables/ui', {
     custom_metadata: { 'managed-by': 'plenum', hub: hub.name, source: 'ui' },
   })
   await hub.post('dev', 'delete', 'variables/ui', { versions: [2] })
-  await plenum.restoreEntry(hub.open('dev'), 'ui', 1, HOW)
+  await restoreEntry(hub.open('dev'), 'ui', 1, HOW)
   expect((await hub.promote({ overwrite: true })).verified).toEqual(['variable:ui', 'variable:unmarked'])
   expect((await hub.promote({ ids: ['added', 'applied'] })).verified).toEqual(['variable:added', 'variable:applied'])
 })
@@ -182,7 +187,7 @@ it('does not take the new id of a rename that was interrupted in the target', as
   await hub.post('prod', 'data', 'connections/old', { data: PROD })
   await hub.post('prod', 'metadata', 'connections/old', { custom_metadata: { 'plenum-renaming-to': 'db' } })
   expect(actions(await hub.promote())).toMatchObject({ db: 'blocked' })
-  await plenum.renameEntry(hub.open('prod'), 'old', 'db', HOW)
+  await renameEntry(hub.open('prod'), 'old', 'db', HOW)
   expect(actions(await hub.promote())).toMatchObject({ db: 'conflict' })
 })
 
@@ -194,7 +199,7 @@ describe('after a rename of a history with a gap', () => {
     await hub.write('prod', 'v', own)
     for (const name of ['dev', 'prod'] as const) {
       await hub.post(name, 'destroy', 'variables/v', { versions: [2] })
-      await plenum.renameEntry(hub.open(name), 'v', 'w', HOW)
+      await renameEntry(hub.open(name), 'v', 'w', HOW)
     }
     await hub.write('dev', 'w', 'de')
     return hub

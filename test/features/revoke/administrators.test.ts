@@ -10,17 +10,13 @@ import { parseDocument } from 'yaml'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { showAccess } from '../../../src/features/access/show.ts'
 import { inviteAirflowHost } from '../../../src/features/credentials/host/invite.ts'
+import { renewCredentials } from '../../../src/features/credentials/renew.ts'
 import { retireSecretIds } from '../../../src/features/credentials/retire-chosen.ts'
 import { readStatus } from '../../../src/features/monitor/status.ts'
-import { changePerson, liftRevocation, listPeople, renewCredentials, revoke } from '../../../src/api/index.ts'
-import {
-  generateSecretId,
-  listAccessors,
-  listSecretIds,
-  listTokens,
-  policiesOfAccessor,
-  revokeAccessor,
-} from '../../../src/vault/index.ts'
+import { changePerson, listPeople } from '../../../src/features/people/people.ts'
+import { liftRevocation } from '../../../src/features/revoke/lift.ts'
+import { revoke } from '../../../src/features/revoke/revoke.ts'
+import { generateSecretId, listSecretIds, listTokens, revokeAccessor } from '../../../src/vault/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
@@ -224,14 +220,4 @@ it('counts a rekey only if a holder has left, and then looks for their key in th
   await rekey(kept)
   expect(await status(gone)).toContain(`may have the key ${gone}`)
   expect(await status(kept)).not.toMatch(/may have (?:the )?key/)
-})
-
-it("lets the client list accessors and read a token's policies, which are empty once it is revoked", async () => {
-  const { client } = hub.target
-  const accessor = String(field(await post('auth/token/create', { policies: ['planted'] }), 'auth', 'accessor'))
-  expect(await listAccessors(client)).toContain(accessor)
-  expect(await policiesOfAccessor(client, accessor)).toEqual(['default', 'planted'])
-  await revokeAccessor(client, accessor)
-  expect(await listAccessors(client)).not.toContain(accessor)
-  expect(await policiesOfAccessor(client, accessor)).toEqual([])
 })

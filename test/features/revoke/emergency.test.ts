@@ -36,7 +36,7 @@ it('runs the commands on the page, and ends with a working hub', async () => {
     return stdout + stderr
   }
   await run([...UP, '--detach'])
-  await run(['people', 'add', 'analyst', '--right', 'edit', '--project', 'trading', '--yes'])
+  await run(['people', 'add', 'analyst', '--role', 'edit', '--project', 'trading', '--yes'])
   expect((await plenum(place, ['add', 'env', 'STRIPE_API_KEY', '--yes'], { input: `${LEAKED}-key` })).status).toBe(0)
   expect((await plenum(place, ['revoke', 'broker'])).status).toBe(2)
 

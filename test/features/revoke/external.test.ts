@@ -1,6 +1,8 @@
 /** Tests users, groups and roles that were given the hub's policies outside Plenum. Runs against any Vault. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { changePerson, liftRevocation, listPeople, revoke } from '../../../src/api/index.ts'
+import { changePerson, listPeople } from '../../../src/features/people/people.ts'
+import { liftRevocation } from '../../../src/features/revoke/lift.ts'
+import { revoke } from '../../../src/features/revoke/revoke.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'

@@ -1,6 +1,11 @@
 /** A revoked value does not come back, whichever command, flag or role is used, until `--accept` allows it. */
 import { expect, it } from 'vitest'
-import * as plenum from '../../../src/api/index.ts'
+import { sensitive } from '../../../src/api/index.ts'
+import { addEntry } from '../../../src/features/entries/add.ts'
+import { removeEntry } from '../../../src/features/entries/remove.ts'
+import { renameEntry } from '../../../src/features/entries/rename.ts'
+import { restoreEntry } from '../../../src/features/entries/restore.ts'
+import { revoke } from '../../../src/features/revoke/revoke.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
@@ -25,14 +30,14 @@ const run = (hub, line) =>
   }).then(clean)
 const passwords = async (hub, id = 'broker') =>
   (await hub.versions('prod', `connections/${id}`)).map(({ password }) => password)
-const restore = (hub, version, id = 'broker') => plenum.restoreEntry(hub.open('prod'), id, version, HOW)
-const remove = (hub, id = 'broker') => plenum.removeEntry(hub.open('prod'), id, HOW)
+const restore = (hub, version, id = 'broker') => restoreEntry(hub.open('prod'), id, version, HOW)
+const remove = (hub, id = 'broker') => removeEntry(hub.open('prod'), id, HOW)
 
 async function revoked(name = 'broker') {
   const hub = await new TwoVaults(PROJECTS).put('.env', `TOKEN=${LEAKED}-token`).apply('prod')
   await hub.post('prod', 'data', 'connections/broker', { data: BROKER })
   await hub.write('prod', 'size', 'a')
-  await plenum.revoke(hub.open('prod'), name, HOW)
+  await revoke(hub.open('prod'), name, HOW)
   return hub
 }
 
@@ -50,8 +55,8 @@ it('is refused by set, restore, add and import, and is not offered as an undo', 
       role,
     ).rejects.toMatchObject(REFUSED)
   }
-  const value = plenum.sensitive(`http://me:${LEAKED}@one`)
-  await expect(plenum.addEntry(hub.open('prod'), { kind: 'connection', id: 'twin', value }, HOW)).rejects.toMatchObject(
+  const value = sensitive(`http://me:${LEAKED}@one`)
+  await expect(addEntry(hub.open('prod'), { kind: 'connection', id: 'twin', value }, HOW)).rejects.toMatchObject(
     REFUSED,
   )
   hub.put('old.env', `AIRFLOW_CONN_BROKER=${value.reveal()}\n`)
@@ -113,13 +118,13 @@ it('blocks the lift until it is replaced, and stays behind in a rename', async (
   expect(await hub.mayRead('airflow', 'airflow/connections/broker')).toBe(false)
   await hub.set('prod', 'broker', 'password', NEW)
   expect((await run(hub, 'revoke broker --lift')).status).toBe(0)
-  await plenum.renameEntry(hub.open('prod'), 'broker', 'dealer', HOW)
+  await renameEntry(hub.open('prod'), 'broker', 'dealer', HOW)
   expect(await passwords(hub, 'dealer')).toEqual([NEW])
 })
 
 it('is allowed again after --accept, which concerns only the named entry and lifts nothing', async () => {
   const hub = await revoked()
-  await plenum.revoke(hub.open('prod'), 'api_token', HOW)
+  await revoke(hub.open('prod'), 'api_token', HOW)
   await hub.set('prod', 'broker', 'password', NEW)
   await run(hub, 'revoke broker --accept --dry-run')
   await expect(restore(hub, 1)).rejects.toMatchObject(REFUSED)
@@ -134,7 +139,7 @@ it('is allowed again after --accept, which concerns only the named entry and lif
 it('stays revoked when a later false alarm is withdrawn', async () => {
   const hub = await revoked()
   await hub.set('prod', 'broker', 'password', NEW)
-  await plenum.revoke(hub.open('prod'), 'broker', HOW)
+  await revoke(hub.open('prod'), 'broker', HOW)
   await run(hub, 'revoke broker --accept')
   expect((await run(hub, 'revoke broker --lift')).status).toBe(0)
   await expect(restore(hub, 1)).rejects.toMatchObject(REFUSED)
@@ -143,12 +148,12 @@ it('stays revoked when a later false alarm is withdrawn', async () => {
 it("leaves a revoked project's settings alone", async () => {
   const hub = await new TwoVaults(PROJECTS).put('.env', `TOKEN=${LEAKED}-token`).apply('prod')
   const add = (key) => {
-    const value = plenum.sensitive(JSON.stringify({ region: 'eu-west-1', secret_key: key }))
-    return plenum.addEntry(hub.open('prod'), { kind: 'secret', id: 'shop/bucket', value }, HOW)
+    const value = sensitive(JSON.stringify({ region: 'eu-west-1', secret_key: key }))
+    return addEntry(hub.open('prod'), { kind: 'secret', id: 'shop/bucket', value }, HOW)
   }
   await add(LEAKED)
   await hub.write('prod', 'size', 'a')
-  await plenum.revoke(hub.open('prod'), 'shop', HOW)
+  await revoke(hub.open('prod'), 'shop', HOW)
   for (const id of ['size', 'shop/bucket']) await remove(hub, id)
   await restore(hub, 1, 'size')
   await expect(add(LEAKED)).rejects.toMatchObject(REFUSED)

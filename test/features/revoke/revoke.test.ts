@@ -5,18 +5,14 @@
 import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
-import {
-  applyHub,
-  bringUpThere,
-  changePerson,
-  liftRevocation,
-  listRevocations,
-  revoke,
-  type RevokeOptions,
-} from '../../../src/api/index.ts'
+import { applyHub } from '../../../src/api/index.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
+import { bringUpThere } from '../../../src/features/lifecycle/up.ts'
+import { changePerson } from '../../../src/features/people/people.ts'
 import { acceptRisk } from '../../../src/features/revoke/accept.ts'
 import { renewCredentials } from '../../../src/features/credentials/renew.ts'
+import { liftRevocation, listRevocations } from '../../../src/features/revoke/lift.ts'
+import { revoke, type RevokeOptions } from '../../../src/features/revoke/revoke.ts'
 import { generateSecretId, listSecretIds, readPolicy, revokeAccessor, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'

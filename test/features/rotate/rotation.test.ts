@@ -2,7 +2,7 @@
 import { Client } from 'pg'
 import { afterAll, afterEach, assert, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { parse } from 'yaml'
-import { abandonRotation } from '../../../src/api/index.ts'
+import { abandonRotation } from '../../../src/features/rotate/rotate.ts'
 import { VaultClient } from '../../../src/vault/index.ts'
 import {
   accepts,

@@ -5,19 +5,15 @@
 import { hostname } from 'node:os'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { inSession } from '../../../src/core/entries/find.ts'
+import { listRotations } from '../../../src/core/rotation/list.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
 import { checkRotations as sampleRotations } from '../../../src/core/health/rotations.ts'
 import { reasonIn } from '../../../src/features/monitor/model/jobs.ts'
+import { type CheckOptions, checkRotations } from '../../../src/features/rotate/check.ts'
 import { markUntested } from '../../../src/features/rotate/index.ts'
 import { listText } from '../../../src/features/rotate/cli/output.ts'
-import {
-  abandonRotation,
-  type CheckOptions,
-  checkRotations,
-  listRotations,
-  rotateDue,
-  sensitive,
-} from '../../../src/api/index.ts'
+import { sensitive } from '../../../src/api/index.ts'
+import { abandonRotation, rotateDue } from '../../../src/features/rotate/rotate.ts'
 import { CANARY } from '../../support/entries.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { FIRST, NOW, RotatingHub } from '../../support/rotation.helper.ts'

@@ -152,7 +152,7 @@ describe('sync', () => {
     const confirmed = await sync({}, '--once', '--delete-gone', set)
     expectDone(confirmed, [1])
     expect(confirmed.out).toMatch(/ deleted \(version \d+ can be undeleted\)/)
-    expectDone(await sync({}, '--undelete', '--yes', '--debug'), [0])
+    expectDone(await sync({}, 'undelete', '--yes', '--debug'), [0])
   })
 })
 

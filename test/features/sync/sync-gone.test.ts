@@ -71,7 +71,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     const both = [hub.start(airflow), hub.start(airflow, '--listen', '127.0.0.1:0')] as const
     const [, url = ''] = await both[1].untilSaid(/http:\/\/(\S+)\/healthz/)
     await Promise.all(both.map((sync) => sync.untilSaid(/; watching for changes, /)))
-    expect(await operator('--status', '--listen', url)).toMatchObject({ status: 0, errors: '' })
+    expect(await operator('status', '--listen', url)).toMatchObject({ status: 0, errors: '' })
     await reset()
     await airflow.setVariable('new', 'of another hub')
     await Promise.all(both.map((sync) => sync.until(isStop)))
@@ -122,7 +122,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     const foreseen = await operator('undelete', '--dry-run', '--trust')
     expect([foreseen.status, foreseen.out.split('\n').length - 1]).toEqual([0, 7])
     expect(foreseen.errors).toContain('would restore 7 entries that sync deleted at ')
-    expect(await operator('--undelete')).toMatchObject({ status: 2, errors: expect.stringContaining('pass --yes') })
+    expect(await operator('undelete')).toMatchObject({ status: 2, errors: expect.stringContaining('pass --yes') })
     expect(await values()).toEqual(KEYS.map(() => undefined))
 
     const back = await operator('undelete', '--yes', '--json')

@@ -225,7 +225,7 @@ describe('the database', () => {
   it('PostgreSQL notifies sync of changes through the trigger that sync prints', async () => {
     const hub = await appliedHub()
     const airflow = await postgresTables(postgres, folder)
-    const trigger = await hub.plenum(['sync', '--print-trigger'])
+    const trigger = await hub.plenum(['sync', 'trigger'])
     expect([trigger.status, trigger.errors]).toEqual([0, ''])
     await airflow.run(trigger.out)
     const sync = hub.start(airflow, '--interval', '1h')

@@ -333,15 +333,15 @@ describe('plenum.yaml', () => {
 })
 
 describe('after an import', () => {
-  it('sync continues from the import, and does not treat rows emptied by --finish as edits', async () => {
+  it('sync continues from the import, and does not treat rows emptied by `import finish` as edits', async () => {
     const hub = await appliedHub()
     const airflow = await sqliteTables(folder)
     await airflow.setVariable('x', 'planted-1')
     await airflow.setVariable('y', 'planted-1')
     await airflow.setConnection('db', 'planted-1')
     const operator = { VAULT_TOKEN: target.token }
-    const source = ['import', 'airflow-db', ...airflow.options, '--yes']
-    const imported = await hub.plenum(source, operator)
+    const source = ['airflow-db', ...airflow.options, '--yes']
+    const imported = await hub.plenum(['import', ...source], operator)
     expect(imported.status, imported.errors).toBe(0)
     await airflow.setVariable('x', 'planted-2')
     const first = await hub.once(airflow)
@@ -349,7 +349,7 @@ describe('after an import', () => {
     expect(outcomesIn(first.lines)).toEqual({ [X]: 'updated', 'variable:y': 'recorded', 'connection:db': 'recorded' })
     expect(await hub.metadata(X)).toMatchObject({ source: 'import', 'plenum-version': '2' })
 
-    const finished = await hub.plenum([...source, '--finish'], operator)
+    const finished = await hub.plenum(['import', 'finish', ...source], operator)
     expect(finished.status, finished.errors).toBe(0)
     const after = await hub.once(airflow)
     expect([after.status, outcomesIn(after.lines)]).toEqual([0, {}])

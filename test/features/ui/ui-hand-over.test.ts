@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type ServedUi, serveUi } from '../../../src/api/index.ts'
+import { type ServedUi, serveUi } from '../../../src/features/ui/serve.ts'
 import { agreeing, readable, smallPage, tokenOf, unwrap } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'

@@ -1,7 +1,7 @@
 /** Tests `plenum uses`, which compares the entries that DAG code needs with a hub and its Vault. */
 import { beforeAll, expect, it } from 'vitest'
 import { withoutSamples } from '../../../src/features/uses/index.ts'
-import { listUses, type UsesOptions, type UsesReport } from '../../../src/api/index.ts'
+import { listUses, type UsesOptions, type UsesReport } from '../../../src/features/uses/list.ts'
 import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'

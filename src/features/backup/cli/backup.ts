@@ -1,7 +1,7 @@
 /** `plenum backup` and its subcommands: runs the operations and prints their results. */
 import { createBackupKey } from '../new-key.ts'
 import { copyLog } from '../copy-log.ts'
-import { listChecked, type ListedBackup, placeOf } from '../find.ts'
+import { listBackups, type ListedBackup, placeOf } from '../find.ts'
 import { warnIfGone } from '../gone.ts'
 import { originNoun } from '../model/choice.ts'
 import { previewRestoreTest, proveBackup } from '../restore-test.ts'
@@ -130,7 +130,7 @@ export async function list(flags: ListFlags, screen: Screen): Promise<number> {
     },
   }
   const { backups, unfetched, running } = await run(flags, flags.from, screen, async (hub, options) => {
-    const { described, ...rest } = await listChecked(hub, { ...options, observer })
+    const { described, ...rest } = await listBackups(hub, { ...options, observer })
     const origin = await readOrigin(hub, options)
     const state = 'unknown' in origin ? origin : await readRecordOfBackups(hub, options)
     const own = described.filter((one) => one.origin === origin.value)

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { REPLACE_ROLE, scheduleOptions } from '../../../terminal/schedule.ts'
+import { OVERWRITE_ROLE, scheduleOptions } from '../../../terminal/schedule.ts'
 import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 function parseNumber(text: string): number {
@@ -55,7 +55,7 @@ export const BACKUP_OPTIONS = {
   ...SIZE_ONLY,
   ...KEYS,
   ...scheduleOptions(),
-  ...REPLACE_ROLE,
+  ...OVERWRITE_ROLE,
   ...DRY_RUN,
 } as const
 export type BackupFlags = Flags<typeof BACKUP_OPTIONS>
@@ -75,7 +75,6 @@ export const RESTORE_OPTIONS = {
   '--entry <id>': 'restore only this connection, variable or secret into the running Vault',
   '--overwrite': {
     help: 'back up an initialised Vault, then replace all of its data',
-    alias: '--replace',
     conflicts: ['entry'],
   },
   '--all-environments': {

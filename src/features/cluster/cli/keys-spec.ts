@@ -1,6 +1,5 @@
 /** Defines the commands of `plenum cluster` that talk to running nodes. */
 import { defineCommand } from '../../../terminal/command.ts'
-import { CLUSTER_LOGIN_COMMANDS } from '../../login/cli/index.ts'
 import {
   HARDEN_OPTIONS,
   INIT_OPTIONS,
@@ -67,7 +66,6 @@ export const KEY_COMMANDS = [
     ],
     run: async (options, screen) => (await commands()).rekey(options, screen),
   }),
-  ...CLUSTER_LOGIN_COMMANDS,
   defineCommand({
     name: 'root-token',
     summary: 'Print the first root token, or create one from key shares',

@@ -24,7 +24,6 @@ export async function finishCommand(
   paths: readonly string[],
 ): Promise<number> {
   const flags = databaseFlagsOf(source, paths, options)
-  if (options.report !== undefined) screen.warn('--report has no effect on a clean-up', 'use --json to save the result')
   return interruptible(async (signal) => {
     const first = await openImport(source, paths, options, screen, signal)
     reportSelection(first, options, screen)

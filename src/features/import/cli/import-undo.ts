@@ -62,6 +62,7 @@ function dateOf(time: number): string {
 }
 
 export async function undoCommand(
+  id: string,
   source: ImportSource,
   options: SourceOptions,
   screen: Screen,
@@ -71,6 +72,7 @@ export async function undoCommand(
   const approve = createConfirm(options, screen)
   const outcome = await interruptible((signal) =>
     undoCleanUp(hub, {
+      id,
       source,
       paths,
       options,

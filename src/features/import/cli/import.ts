@@ -20,7 +20,6 @@ import { readValueFile } from '../../../terminal/input.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { isPipe, STANDARD_INPUT } from '../unedited-files.ts'
-import { modeOf } from './mode.ts'
 import { readBackLines, readBackSummary, translationWarning } from './outcome.ts'
 import { checkReportFile, reportSelection, writeReport } from './report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -40,18 +39,13 @@ export async function importCommand(
   screen: Screen,
   paths: readonly string[],
 ): Promise<number> {
-  const mode = modeOf(given)
+  const isCheck = given.check === true
   checkReportFile(given)
   keepHeapTight()
-  const isPiped = mode !== 'undo' && source !== 'folder' && source !== 'backend' && paths.includes(STANDARD_INPUT)
+  const isPiped = source !== 'folder' && source !== 'backend' && paths.includes(STANDARD_INPUT)
   const options = { ...given, decrypt: true, ...(isPiped ? { input: await readPipe(screen) } : {}) }
-  if (mode === 'finish') return (await import('./import-finish.ts')).finishCommand(source, options, screen, paths)
-  if (mode === 'undo') {
-    const { forgetCommand, listCommand, undoCommand } = await import('./import-undo.ts')
-    if (options.list === true) return listCommand(options, screen)
-    if (options.forget !== undefined) return forgetCommand(options.forget, options, screen)
-    return undoCommand(source, options, screen, paths)
-  }
+  if (options.finish !== undefined)
+    return (await import('./import-finish.ts')).finishCommand(source, options, screen, paths)
   return interruptible(async (signal) => {
     const opened = await openImport(source, paths, options, screen, signal)
     const report = reportSelection(opened, options, screen)
@@ -61,21 +55,21 @@ export async function importCommand(
     if (opened.selection.entries.length === 0) {
       if (source === 'backend') {
         if (options.dryRun === true) screen.say('to see the plan, omit --dry-run: Plenum asks before it writes')
-        else screen.fail(`no entry of the backend was ${mode === 'check' ? 'checked' : 'imported'}`)
+        else screen.fail(`no entry of the backend was ${isCheck ? 'checked' : 'imported'}`)
         return conclude(run, undefined, options.dryRun)
       }
       // Fail the check if piped input has no entries: the command before the pipe probably used the wrong namespace or
       // filter. A file with no entries passes, because that is normal after `plenum import finish`.
-      const isFailure = mode === 'check' && opened.files.some(isPipe)
+      const isFailure = isCheck && opened.files.some(isPipe)
       if (isFailure)
         screen.fail(
           'nothing was checked: the input has no entries',
           'check the command that produces the input, for example its Kubernetes namespace',
         )
-      else screen.say(mode === 'check' ? 'nothing was checked: there are no entries to import' : 'nothing to import')
+      else screen.say(isCheck ? 'nothing was checked: there are no entries to import' : 'nothing to import')
       return conclude(run, undefined, !isFailure)
     }
-    const status = await (mode === 'check' ? check(run) : runImport(run))
+    const status = await (isCheck ? check(run) : runImport(run))
     if (source === 'backend' && status === 0) screen.say(afterBackend())
     return status
   })

@@ -1,6 +1,6 @@
 /** The options of `plenum import` and its subcommands, grouped as in the help output. */
 import { parsePort, parseVersion } from '../../../terminal/arguments.ts'
-import { withAll } from '../../../terminal/parameters.ts'
+import { inGroup } from '../../../terminal/parameters.ts'
 import { DATABASE, DRY_RUN, KUBECTL, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
 
 const { '--project <rule>': PROJECT, ...OTHER_PROJECT_RULES } = PROJECT_RULES
@@ -16,120 +16,86 @@ const FILTERS = {
 
 const PREVIEW = { ...DRY_RUN, ...YES } as const
 
-const SELECTION = withAll(
-  { group: 'Selection options' },
-  {
-    ...OTHER_PROJECT_RULES,
-    '--with-defaults': "also import Airflow's unmodified default connections",
-    '--open-teams': "do not warn when the import makes a team's entries readable by all teams",
-    '--names <how>': {
-      help: 'how to import environment variables other than AIRFLOW_CONN_* and AIRFLOW_VAR_*; with env, Airflow gets them',
-      choices: ['secrets', 'env', 'variables', 'none'],
-      default: 'secrets',
-    },
-    '--class <class>': {
-      help: 'class of environment variables to import: secret, configuration or unknown (default: secret, or all with --names env)',
-      repeat: true,
-    },
-    '--spelling <case>': {
-      help: 'letter case for ids that are known only from an environment variable name',
-      choices: ['lower', 'upper'],
-      default: 'lower',
-    },
-    '--prefer <source>': 'source to use when two sources have different values for an id',
+const SELECTION = inGroup('Selection options', {
+  ...OTHER_PROJECT_RULES,
+  '--with-defaults': "also import Airflow's unmodified default connections",
+  '--open-teams': "do not warn when the import makes a team's entries readable by all teams",
+  '--names <how>': {
+    help: 'how to import environment variables other than AIRFLOW_CONN_* and AIRFLOW_VAR_*; with env, Airflow gets them',
+    choices: ['secrets', 'env', 'variables', 'none'],
+    default: 'secrets',
   },
-)
+  '--class <class>': {
+    help: 'class of environment variables to import: secret, configuration or unknown (default: secret, or all with --names env)',
+    repeat: true,
+  },
+  '--spelling <case>': {
+    help: 'letter case for ids that are known only from an environment variable name',
+    choices: ['lower', 'upper'],
+    default: 'lower',
+  },
+  '--prefer <source>': 'source to use when two sources have different values for an id',
+})
 
-const NEW_HUB = withAll(
-  { group: 'Options for plenum.yaml' },
-  {
-    '--out <file>': 'write the declarations to this file instead of plenum.yaml',
-    '--name <hub>': 'name of the hub, for a new plenum.yaml',
-    '--airflow-version <version>': { help: 'version of Airflow, for a new plenum.yaml', parse: parseVersion },
-    '--provider <version>': {
-      help: 'version of apache-airflow-providers-hashicorp, for a new plenum.yaml',
-      parse: parseVersion,
-    },
+const NEW_HUB = inGroup('Options for plenum.yaml', {
+  '--out <file>': 'write the declarations to this file instead of plenum.yaml',
+  '--name <hub>': 'name of the hub, for a new plenum.yaml',
+  '--airflow-version <version>': { help: 'version of Airflow, for a new plenum.yaml', parse: parseVersion },
+  '--provider <version>': {
+    help: 'version of apache-airflow-providers-hashicorp, for a new plenum.yaml',
+    parse: parseVersion,
   },
-)
+})
 
 export const PORT = {
   '--port <port>': { help: 'port for the embedded server, if it must be started', parse: parsePort },
 } as const
 
-const OTHER = withAll(
-  { group: 'Other options' },
-  {
-    ...KUBECTL,
-    '--kubectl': "verify the import using Airflow's service accounts (uses kubectl's current context)",
-    '--report <file>': 'also write the report to a .json, .md or .txt file',
-    ...PORT,
-    '--all': 'do not truncate long lists',
-  },
-)
+const OTHER = inGroup('Other options', {
+  ...KUBECTL,
+  '--kubectl': "verify the import using Airflow's service accounts (uses kubectl's current context)",
+  '--report <file>': 'also write the report to a .json, .md or .txt file',
+  ...PORT,
+  '--all': 'do not truncate long lists',
+})
 
 export const CHECK_OPTIONS = { ...FILTERS, ...SELECTION, ...OTHER } as const
 
-const MOVED = {
-  '--moved <name>': {
-    help: 'also remove this variable, because the program that used it now reads Vault (supports * and ?)',
-    repeat: true,
-  },
-} as const
+// A clean-up writes no report.
+const { '--report <file>': _, ...SOURCE_OPTIONS } = CHECK_OPTIONS
 
 export const FINISH_OPTIONS = {
   ...PREVIEW,
   '--remove': 'delete lines and rows, instead of leaving a comment or an empty row',
-  ...MOVED,
-  ...CHECK_OPTIONS,
-  '--report <file>': { help: 'has no effect on a clean-up', hidden: true },
+  '--moved <name>': {
+    help: 'also remove this variable, because the program that used it now reads Vault (supports * and ?)',
+    repeat: true,
+  },
+  ...SOURCE_OPTIONS,
 } as const
-
-const RESTORED = { '--restored': 'confirm that the database was moved, restored or reset since the clean-up' } as const
 
 export const FORGET_OPTIONS = { ...PREVIEW, ...PORT } as const
 
 export const UNDO_OPTIONS = {
   ...FORGET_OPTIONS,
-  ...withAll(
-    { group: 'Options for restoring database rows' },
-    {
-      '--folder <dir>': 'read the database settings from this folder, as `import folder` does',
-      ...DATABASE,
-      ...RESTORED,
-    },
-  ),
+  ...inGroup('Options for restoring database rows', {
+    '--folder <dir>': 'read the database settings from this folder, as `import folder` does',
+    ...DATABASE,
+    '--restored': 'confirm that the database was moved, restored or reset since the clean-up',
+  }),
 } as const
-
-/** The older flags for running `import check`, `import finish` and `import undo`. These flags still work. */
-const SUBCOMMAND_FLAGS = withAll(
-  { hidden: true },
-  {
-    '--check': 'same as `import check`',
-    '--finish [how]': { help: 'same as `import finish`', choices: ['blank', 'remove'], preset: 'blank' },
-    ...MOVED,
-    '--undo [id]': { help: 'same as `import undo`', preset: 'last' },
-    '--list': 'same as `import undo list`',
-    '--forget <id>': 'same as `import undo forget`',
-    ...RESTORED,
-  },
-)
 
 export const IMPORT_OPTIONS = {
   ...PREVIEW,
   '--overwrite': 'also overwrite entries in Vault that differ from the source',
   ...FILTERS,
   ...SELECTION,
-  ...withAll(
-    { group: 'Selection options' },
-    {
-      '--secret <name>': { help: 'with --names env, mask this variable in logs (supports * and ?)', repeat: true },
-      '--setting <name>': { help: 'with --names env, do not mask this variable (supports * and ?)', repeat: true },
-    },
-  ),
+  ...inGroup('Selection options', {
+    '--secret <name>': { help: 'with --names env, mask this variable in logs (supports * and ?)', repeat: true },
+    '--setting <name>': { help: 'with --names env, do not mask this variable (supports * and ?)', repeat: true },
+  }),
   ...NEW_HUB,
   ...OTHER,
-  ...SUBCOMMAND_FLAGS,
 } as const
 
 export const EXPORT_SOURCE = {
@@ -156,15 +122,12 @@ export const VAULT_SOURCE = {
   '--mount <path>': { help: 'mount to read', default: 'secret' },
   '--kv-version <n>': { help: 'KV version of the source mount', choices: ['1', '2'], default: '2' },
   '--prefix <path>': 'folder or secret to read (required)',
-  ...withAll(
-    { group: 'Source options' },
-    {
-      '--from-ca-cert <file>': "PEM file with the source Vault's CA certificate",
-      '--from-namespace <name>': 'namespace in the source Vault',
-      '--connections-path <path>': { help: 'source folder that contains connections', default: 'airflow/connections' },
-      '--variables-path <path>': { help: 'source folder that contains variables', default: 'airflow/variables' },
-      '--projects-path <path>': { help: 'source folder that contains service secrets', default: 'projects' },
-      '--with-versions': 'also import older versions',
-    },
-  ),
+  ...inGroup('Source options', {
+    '--from-ca-cert <file>': "PEM file with the source Vault's CA certificate",
+    '--from-namespace <name>': 'namespace in the source Vault',
+    '--connections-path <path>': { help: 'source folder that contains connections', default: 'airflow/connections' },
+    '--variables-path <path>': { help: 'source folder that contains variables', default: 'airflow/variables' },
+    '--projects-path <path>': { help: 'source folder that contains service secrets', default: 'projects' },
+    '--with-versions': 'also import older versions',
+  }),
 } as const

@@ -130,7 +130,7 @@ const UNDO = defineCommand({
   async run({ folder, ...options }, screen, { id = 'last' }) {
     const { undoCommand } = await import('./import-undo.ts')
     const [source, paths] = folder === undefined ? (['airflow-db', []] as const) : (['folder', [folder]] as const)
-    return undoCommand(source, { ...options, undo: id }, screen, paths)
+    return undoCommand(id, source, options, screen, paths)
   },
 })
 

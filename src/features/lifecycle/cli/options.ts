@@ -104,10 +104,7 @@ export const AIRFLOW_CONFIG_OPTIONS = {
   '--container <name>': { help: 'for patch: a container that runs Airflow (default: airflow)', repeat: true },
   '--init-container <name>': { help: 'for patch: an init container that runs Airflow', repeat: true },
   '--setup': "for helm and patch: enable and configure Vault's auth method if it is not configured yet",
-  '--overwrite': {
-    help: "with --setup: overwrite the auth method's configuration to repair it",
-    alias: '--reconfigure',
-  },
+  '--overwrite': "with --setup: overwrite the auth method's configuration to repair it",
   ...YES,
   ...DRY_RUN,
   ...KUBECTL,

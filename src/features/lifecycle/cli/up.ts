@@ -14,7 +14,7 @@ import { canListProcesses } from '../../../core/workloads/local-processes.ts'
 import { isDevelopment } from '../../../hub/local-vault.ts'
 import {
   bringUpHere,
-  bringUpWithLogin,
+  bringUpThere,
   placeToBringUp,
   previewUp,
   type StartedHub,
@@ -270,7 +270,7 @@ async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen):
 async function upOn(endpoint: Endpoint, hub: OpenHub, options: Filled, screen: Screen): Promise<number> {
   const { overwrite, atOnce, firstLink } = options
   const first = await interruptible((signal) =>
-    bringUpWithLogin(hub, endpoint, {
+    bringUpThere(hub, endpoint, {
       overwrite,
       atOnce,
       observer: screen,

@@ -20,13 +20,8 @@ import type { LoginFlags } from './options.ts'
 import { describeExpiry, describeRoles } from './whoami.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 
-/**
- * Runs `plenum login`. If the options select no login method and `defaultAdmin` is set, logs in as that administrator.
- */
-export async function login(given: LoginFlags, screen: Screen, defaultAdmin?: string): Promise<number> {
-  const hub = openHub(given, screen, 'unchecked')
-  const isChosen = given.invite ?? given.user ?? given.admin ?? given.oidc ?? given.token ?? given.mount
-  const flags = isChosen === undefined && defaultAdmin !== undefined ? { ...given, admin: defaultAdmin } : given
+export async function login(flags: LoginFlags, screen: Screen): Promise<number> {
+  const hub = openHub(flags, screen, 'unchecked')
   const { printToken = false } = flags
   const { address, session, identity } = await interruptible((signal) =>
     logIn(hub, {

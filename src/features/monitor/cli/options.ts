@@ -52,7 +52,7 @@ export const CONFIG_OPTIONS = {
     default: 'docs/reference/alerts.md',
   },
   '--out <folder>': 'output folder (default: monitoring/ENVIRONMENT)',
-  '--overwrite': { help: 'overwrite existing files that differ, saving each as FILE.old first', alias: '--force' },
+  '--overwrite': 'overwrite existing files that differ, saving each as FILE.old first',
   ...DRY_RUN,
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>

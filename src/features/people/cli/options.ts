@@ -9,7 +9,6 @@ const ROLE = {
     help: 'review (cannot see values), read (read-only), replace (write-only) or edit (read and write); required',
     choices: ROLES,
   },
-  '--right <role>': { help: 'former name of --role', choices: ROLES, conflicts: ['role'], hidden: true },
   '--project <name>': { help: 'the project that the role applies to', repeat: true },
   '--all-projects': { help: 'grant the role in all projects, including future ones', conflicts: ['project'] },
 } as const

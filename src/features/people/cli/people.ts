@@ -53,9 +53,9 @@ function describePolicy(name: string): string {
 }
 
 export function grant(kind: 'add' | 'change', name: string, options: AddFlags, screen: Screen): Promise<number> {
-  const { role, right = role, project = [], allProjects = false } = options
-  if (right === undefined) throw usageError('missing --role <role>', `choose one of: ${PERSON_ROLES.join(', ')}`)
-  return changeAccess({ kind, right, projects: allProjects ? 'all' : project }, name, options, screen)
+  const { role, project = [], allProjects = false } = options
+  if (role === undefined) throw usageError('missing --role <role>', `choose one of: ${PERSON_ROLES.join(', ')}`)
+  return changeAccess({ kind, right: role, projects: allProjects ? 'all' : project }, name, options, screen)
 }
 
 export async function changeAccess(

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander'
 import { durationMs } from '../../../base/text/duration.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { REPLACE_ROLE, scheduleOptions } from '../../../terminal/schedule.ts'
+import { OVERWRITE_ROLE, scheduleOptions } from '../../../terminal/schedule.ts'
 import { AUDIT_LOG, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 function parseAfter(text: string): number {
@@ -29,6 +29,6 @@ export const ROTATE_OPTIONS = {
   ...YES,
   ...AUDIT_LOG,
   ...scheduleOptions('hour'),
-  ...REPLACE_ROLE,
+  ...OVERWRITE_ROLE,
 } as const
 export type RotateFlags = Flags<typeof ROTATE_OPTIONS>

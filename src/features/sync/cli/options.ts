@@ -1,7 +1,6 @@
 /** The options of `plenum sync` and its subcommands. */
 import { parseDuration, parseMoment, parseHostAndPort, parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { withAll } from '../../../terminal/parameters.ts'
 import { SERVICE_OPTION } from '../../../terminal/schedule.ts'
 import { DATABASE, DRY_RUN, PROJECT_RULES, YES } from '../../../terminal/shared-options.ts'
 
@@ -17,18 +16,6 @@ export const UNDELETE_OPTIONS = {
   '--port <port>': { help: 'port of the embedded server, if it must be started', parse: parsePort },
 } as const
 export type UndeleteFlags = Flags<typeof UNDELETE_OPTIONS>
-
-/** Legacy flags that do the same as the subcommands of `plenum sync`. They are still supported. */
-const SUBCOMMAND_FLAGS = withAll(
-  { hidden: true },
-  {
-    '--status': 'same as `sync status`',
-    '--print-trigger': 'same as `sync trigger`',
-    '--undelete [pass]': { help: 'same as `sync undelete`', preset: 'last' },
-    '--since <time>': UNDELETE_OPTIONS['--since <time>'],
-    ...YES,
-  },
-)
 
 export const SYNC_OPTIONS = {
   ...DATABASE,
@@ -62,10 +49,9 @@ export const SYNC_OPTIONS = {
   '--with-defaults': "also sync Airflow's unmodified default connections",
   '--open-teams': "do not warn when an Airflow team's entries become readable by all teams",
   '--port <port>': { help: 'port of the embedded server, if --once has to start it', parse: parsePort },
-  ...SUBCOMMAND_FLAGS,
   '--schedule <by>': {
     ...SERVICE_OPTION,
-    conflicts: ['compose', 'once', 'status', 'undelete', 'printTrigger', 'deleteGone', 'keepGone'],
+    conflicts: ['compose', 'once', 'deleteGone', 'keepGone'],
   },
 } as const
 export type SyncFlags = Flags<typeof SYNC_OPTIONS>

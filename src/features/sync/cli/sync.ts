@@ -3,7 +3,7 @@
  * `--dry-run` only shows what that cycle would do. `sync status` and `sync undelete` are implemented in separate files.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
-import { describeFailure, usageError } from '../../../base/findings/failure.ts'
+import { describeFailure } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { followDatabase, isInStep, type SyncCall, syncOnce } from '../sync.ts'
 import { ReportFilter, type Outcome, type SyncEvent, SyncStatus } from '../model/index.ts'
@@ -16,15 +16,9 @@ import { listenForStatus } from '../../../terminal/status-listener.ts'
 import { CONFLICT_HINT, countText, eventJson, objectLine, seconds } from './output.ts'
 import type { SyncFlags } from './options.ts'
 import { printableJson } from '../../../base/text/printable.ts'
-import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function sync(options: SyncFlags, screen: Screen): Promise<number> {
-  if (options.printTrigger === true) return printTrigger(screen)
-  if (options.status === true) return (await import('./sync-status.ts')).syncStatus(options, screen)
-  if (options.undelete !== undefined)
-    return (await import('./sync-undelete.ts')).undelete(options.undelete, options, screen)
   try {
-    if (options.since !== undefined) throw usageError(`--since applies only to ${plenum('sync undelete')}`)
     const hub = openHub(options, screen, 'unchecked')
     if (options.schedule !== undefined) {
       const port = options.listen === 'none' ? undefined : options.listen.port

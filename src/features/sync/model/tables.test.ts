@@ -136,7 +136,7 @@ describe('content', () => {
 
   it.each<[string, RawRow, string | undefined]>([
     [
-      'emptied by --finish',
+      'emptied by `import finish`',
       (() => {
         const row = variable(1, 'x', '1')
         return { ...row, columns: emptiedColumns(row) }

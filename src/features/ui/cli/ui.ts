@@ -6,7 +6,7 @@ import { DEFAULT_ORIGIN } from '../../../core/runtime/ui-address.ts'
 import { withServerOnDemand } from '../../lifecycle/cli/index.ts'
 import type { HandOver } from '../sign-in-link.ts'
 import { openRunning } from '../open-running.ts'
-import { type ServeUiOptions, serveUiCommand } from '../serve.ts'
+import { type ServeUiOptions, serveUi } from '../serve.ts'
 import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { openBrowser } from '../../../terminal/browser.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -43,7 +43,7 @@ async function serve(
   screen: Screen,
   stopped: Promise<void>,
 ): Promise<number> {
-  const served = await serveUiCommand(hub, options)
+  const served = await serveUi(hub, options)
   try {
     const { address } = served
     const isLocal = options.url === undefined
