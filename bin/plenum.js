@@ -4,6 +4,15 @@
  * already, when it packed this folder or installed it from git. But npm 12 runs no scripts of a folder that it links,
  * and no npm does so with `ignore-scripts`: then the first call builds.
  */
+
+// Distributions still ship Node 12, which has no `node:` prefix and must be able to parse this whole file.
+if (Number.parseInt(process.versions.node) < 26) {
+  process.stderr.write(
+    `Plenum needs Node 26 or newer on the PATH (${process.execPath} is ${process.versions.node}): get it from https://nodejs.org/en/download\n`,
+  )
+  process.exit(1)
+}
+
 const { existsSync } = require('node:fs')
 const path = require('node:path')
 
@@ -11,15 +20,13 @@ const program = path.join(__dirname, '../dist/cli/launch.cjs')
 
 function start() {
   // The command sets the status when it ends. One that never ends must not look like a success.
-  process.once('beforeExit', () => (process.exitCode ??= 13))
+  process.once('beforeExit', () => {
+    if (process.exitCode === undefined) process.exitCode = 13
+  })
   return require(program).runProcess()
 }
 
-// The wheel brings Node 24, and so do the pipelines that earlier releases wrote.
-if (Number.parseInt(process.versions.node) < 24) {
-  process.stderr.write(`plenum needs Node 26 or newer; ${process.execPath} is ${process.versions.node}\n`)
-  process.exitCode = 1
-} else if (existsSync(program)) {
+if (existsSync(program)) {
   void start()
 } else if (existsSync(path.join(__dirname, '../scripts/build.mjs'))) {
   void import('../scripts/build.mjs').then(start)

@@ -2,7 +2,7 @@
  * `npm run build`. npm also runs this file as the `prepare` script: when it packs this folder, installs it from git or,
  * before npm 12, links it.
  */
-import { build, checkNode, WHEEL_NODE } from './setup.mjs'
+import { build, checkNode } from './setup.mjs'
 
 // `npm install --global` with a git URL does not work before npm 12: npm builds in a temporary clone, but the
 // `--global` of the outer command also applies there. So the installed command would link to that clone, which npm
@@ -15,5 +15,5 @@ if (process.env._PACOTE_NO_PREPARE_ !== undefined && process.env.npm_config_glob
   process.exit(1)
 }
 
-checkNode(Number.parseInt(WHEEL_NODE))
+checkNode()
 build()

@@ -1,14 +1,14 @@
 /** Lists and runs jobs: test files, each in one suite. Installs what a job needs, or skips its suite with the reason. */
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { findChromium, NO_CHROMIUM } from './chromium.mjs'
 import { installDrivers, installOpenBao, installPythonTools, makePythonEnvironments } from './python.mjs'
-import { cache, root, run, WHEEL_NODE } from './setup.mjs'
+import { root, run } from './setup.mjs'
 import { execute, skip, step, suites, VITEST } from './stages.mjs'
-import { laneOf, NODE_SMOKE, SELF_CONTAINED } from './suites.mjs'
+import { laneOf, SELF_CONTAINED } from './suites.mjs'
 import { installVault } from './vault.mjs'
-import { collectWheels } from './wheel.mjs'
+import { buildHostWheel } from './wheel.mjs'
 
 const LOOPBACK_ONLY = join(root, 'test/connections/loopback-only')
 
@@ -17,8 +17,6 @@ function once(install) {
   return () => (result ??= step('programs for the suites', install))
 }
 
-export const wheelNode = once(installWheelNode)
-
 // Each of these returns undefined, or the reason why the program is unavailable.
 export const airflow = once(makePythonEnvironments)
 const previousAirflow = once(() => makePythonEnvironments(['3.3']))
@@ -26,7 +24,7 @@ const vault = once(installVault)
 const openBao = once(installOpenBao)
 const pythonTools = once(installPythonTools)
 const drivers = once(installDrivers)
-const wheels = once(collectWheels)
+const wheel = once(buildHostWheel)
 const browser = () => (findChromium() === undefined ? NO_CHROMIUM : undefined)
 
 async function namespace() {
@@ -45,7 +43,7 @@ const NEEDS = [
   [/^python /, [airflow, pythonTools]],
   [/^connections /, [namespace, airflow, drivers]],
   [/ test\/containers\/contract-(?:external|host)/, [openBao]],
-  [/ test\/containers\/wheel\./, [airflow, wheels]],
+  [/ test\/containers\/wheel\./, [airflow, wheel]],
 ]
 
 async function problemWith({ suite, file }) {
@@ -64,10 +62,8 @@ export function listJobs() {
       .update(readFileSync(join(root, file)))
       .digest('hex')
       .slice(0, 12)
-  return [
-    ...listed.map(({ projectName, file }) => ({ suite: projectName, file: relative(root, file) })),
-    ...NODE_SMOKE.map((file) => ({ suite: 'node-smoke', file })),
-  ]
+  return listed
+    .map(({ projectName, file }) => ({ suite: projectName, file: relative(root, file) }))
     .filter(({ suite, file }) => suite !== 'unit' && file.endsWith('.test.ts'))
     .map((job) => ({ ...job, digest: digestOf(job.file) }))
 }
@@ -94,7 +90,6 @@ export async function runJobs(jobs, options = {}) {
 const LANES = {
   pool: runTogether,
   connections: (jobs, options) => runTogether(jobs, { ...options, wrapper: LOOPBACK_ONLY }),
-  'node-smoke': async (jobs, options) => runTogether(jobs, { as: 'node-smoke', ...options, node: await wheelNode() }),
   containers: runContainers,
 }
 
@@ -111,26 +106,11 @@ async function runContainers(jobs, options) {
 }
 
 async function runTogether(jobs, options) {
-  const projectOf = ({ suite }) => (suite === 'node-smoke' ? 'integration' : suite)
   const only = {}
-  for (const job of jobs) (only[projectOf(job)] ??= []).push(job.file)
+  for (const job of jobs) (only[job.suite] ??= []).push(job.file)
   const results = await suites(Object.keys(only), { ...options, only })
   return results.map((result) => ({
     ...result,
-    job: jobs.find((job) => projectOf(job) === result.project && job.file === result.file),
+    job: jobs.find((job) => job.suite === result.project && job.file === result.file),
   }))
-}
-
-/** Installs `WHEEL_NODE` from an npm package and returns its path. Falls back to the current Node. */
-async function installWheelNode() {
-  const name = `node-${process.platform}-${process.arch}`
-  const folder = join(cache, `node-${WHEEL_NODE}`)
-  const program = join(folder, 'node_modules', name, 'bin', 'node')
-  if (existsSync(program)) return program
-  mkdirSync(folder, { recursive: true })
-  const options = ['--no-save', '--ignore-scripts', '--loglevel=error', '--prefix', folder]
-  const { output } = await execute('npm', ['install', ...options, `${name}@${WHEEL_NODE}`])
-  if (existsSync(program)) return program
-  skip(`Node ${WHEEL_NODE}`, `${name} cannot be installed, so its tests use this Node: ${output.split('\n')[0]}`)
-  return process.execPath
 }

@@ -1,9 +1,9 @@
 /** `npm run release`: builds the npm tarball, the wheels and their checksums into `release/`. Publishes nothing. */
 import { createHash } from 'node:crypto'
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build, checkNode, root, run } from './setup.mjs'
-import { buildWheel, NODE_PIN } from './wheel.mjs'
+import { buildWheel } from './wheel.mjs'
 
 const PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64']
 const folder = join(root, 'release')
@@ -18,7 +18,6 @@ for (const platform of PLATFORMS) {
   await buildWheel(folder, { platform })
 }
 for (const source of ['python', 'python/airflow-plugin']) await buildWheel(folder, { source })
-copyFileSync(join(root, NODE_PIN), join(folder, 'node-requirements.txt'))
 
 const digest = (name) =>
   createHash('sha256')

@@ -31,12 +31,11 @@ const isSource = (path) => !/\.test\.ts$|\/README\.md$|\/__pycache__\b/.test(pat
 
 const NODE = 26
 
-/** The Node that the wheel is built with and runs on: the newest that PyPI has. */
-export const WHEEL_NODE = '24.19.0'
-
-export function checkNode(oldest = NODE) {
-  if (Number.parseInt(process.versions.node) >= oldest) return
-  process.stderr.write(`plenum needs Node ${NODE} or newer; this is ${process.versions.node}\n`)
+export function checkNode() {
+  if (Number.parseInt(process.versions.node) >= NODE) return
+  process.stderr.write(
+    `Plenum needs Node ${NODE} or newer on the PATH (${process.execPath} is ${process.versions.node}): get it from https://nodejs.org/en/download\n`,
+  )
   process.exit(1)
 }
 

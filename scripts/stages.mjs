@@ -49,7 +49,7 @@ export async function check(name) {
  * `wrapper` is a program that gets vitest's command line as its arguments. The run is cancelled at `stopAt`, in Unix ms.
  * Returns the result of each file.
  */
-export async function suites(projects, { args = [], only, node = process.execPath, as, wrapper, stopAt } = {}) {
+export async function suites(projects, { args = [], only, as, wrapper, stopAt } = {}) {
   if (projects.length === 0) return []
   const report = join(cache, 'reports', `${stages.length}-${as ?? projects.join('+')}.json`)
   mkdirSync(join(cache, 'reports'), { recursive: true })
@@ -67,7 +67,7 @@ export async function suites(projects, { args = [], only, node = process.execPat
     PLENUM_TEST_FILES: JSON.stringify(only),
     PLENUM_TEST_STOP_AT: stopAt,
   }
-  const [program, ...words] = [...(wrapper ? [wrapper] : []), node, ...vitest, ...args]
+  const [program, ...words] = [...(wrapper ? [wrapper] : []), process.execPath, ...vitest, ...args]
   const { status } = await execute(program, words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
   const { ran = [], isCleanStop } = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : {}
   const named = ran.map((file) => ({ ...file, stage: as ?? file.project }))

@@ -31,7 +31,7 @@ export const SELF_CONTAINED = ['image', 'join', 'runner', 'server-install', 'sin
 export const partOf = ({ suite }) => (suite === 'web-vault' ? 'web' : suite)
 
 /** The suites of one lane can run at the same time. */
-export const laneOf = ({ suite }) => (['connections', 'node-smoke', 'containers'].includes(suite) ? suite : 'pool')
+export const laneOf = ({ suite }) => (['connections', 'containers'].includes(suite) ? suite : 'pool')
 
 /** The file of each suite that CI always runs, after `npm test`. */
 export const CORE = {
@@ -45,8 +45,7 @@ export const CORE = {
 export const isCore = ({ suite, file }) => CORE[suite] === file
 
 /** The queue has every job that CI does not always run. */
-export const isQueued = (job) =>
-  !isCore(job) && !(['integration', 'node-smoke'].includes(job.suite) && MAIN.includes(job.file))
+export const isQueued = (job) => !isCore(job) && !(job.suite === 'integration' && MAIN.includes(job.file))
 
 /** The files in `test/features` that test the main path of each feature. They must pass with only Node and git. */
 export const MAIN_PATHS = {
@@ -91,22 +90,4 @@ export const MAIN = [
   'test/package/api.test.ts',
   'test/server/vault-api.test.ts',
   ...Object.values(MAIN_PATHS).flatMap((names) => names.map((name) => `test/features/${name}.test.ts`)),
-]
-
-/**
- * Tests that also run on the wheel's version of Node. They cover command output and the areas that depend
- * most on the Node version: HTTP, TLS, native and WebAssembly modules, streams and child processes.
- */
-export const NODE_SMOKE = [
-  'test/cli/bundle.test.ts',
-  'test/cli/canary.test.ts',
-  'test/cli/transcripts.test.ts',
-  'test/features/import/airflow-db-tls.test.ts',
-  'test/features/uses/uses.test.ts',
-  'test/package/library.test.ts',
-  'test/server/http.test.ts',
-  'test/server/http2.test.ts',
-  'test/server/listeners.test.ts',
-  'test/server/restart.test.ts',
-  'test/server/vault-api.test.ts',
 ]

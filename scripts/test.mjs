@@ -4,17 +4,17 @@
  * as fit before a deadline. A part that lacks a tool is skipped, and the output names the tool.
  */
 import { runInClone } from './in-clone.mjs'
-import { airflow, listJobs, runJobs, wheelNode } from './jobs.mjs'
+import { airflow, listJobs, runJobs } from './jobs.mjs'
 import { readRecord, RECORD, runQueue } from './run-queue.mjs'
 import { build, checkNode } from './setup.mjs'
 import { check, CHECK_NAMES, finish, step, suites } from './stages.mjs'
 import { isCore, isQueued, MAIN, partOf, SUITES } from './suites.mjs'
 
 const QUICK = [...CHECK_NAMES, 'unit', 'main']
-/** `main` is a subset of `integration`, and `node-smoke` of `node`. */
-const ALL = [...CHECK_NAMES, 'unit', ...SUITES, 'containers', 'node']
+/** `main` is a subset of `integration`. */
+const ALL = [...CHECK_NAMES, 'unit', ...SUITES, 'containers']
 const GROUPS = { all: ALL, ci: [...QUICK, 'ci'] }
-const PARTS = ['all', 'ci', 'due', ...ALL, 'main', 'node-smoke']
+const PARTS = ['all', 'ci', 'due', ...ALL, 'main']
 
 const MINUTES = { ci: 32, due: 40 }
 /** How long CI waits for a batch that takes longer than its record says. */
@@ -40,7 +40,7 @@ await step('dependencies and build', build)
 await Promise.all(CHECK_NAMES.filter((name) => wanted.has(name)).map(check))
 
 // Many suites use Airflow if it is there. It comes first, so that a fresh clone skips nothing that a second run would test.
-const noAirflow = timed || [...SUITES, 'node'].some((part) => wanted.has(part)) ? await airflow() : undefined
+const noAirflow = timed || SUITES.some((part) => wanted.has(part)) ? await airflow() : undefined
 if (noAirflow !== undefined) process.stdout.write(`Tests that need Airflow or hvac are skipped: ${noAirflow}\n`)
 
 if (wanted.has('unit')) await suites(['unit'])
@@ -57,10 +57,6 @@ async function runUntilDeadline() {
 
 async function runParts() {
   await runJobs(jobs.filter((job) => wanted.has(partOf(job))))
-  if (wanted.has('node')) {
-    await suites(['unit'], { node: await wheelNode(), as: 'node (unit)' })
-    await suites(['integration'], { node: await wheelNode(), as: 'node (integration)' })
-  }
   const leftOut = ALL.filter((part) => !wanted.has(part))
   return leftOut.length === 0 ? [] : [`Left out: ${leftOut.join(', ')}. \`npm test -- all\` runs them.`]
 }

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { listJobs } from '../scripts/jobs.mjs'
 import { root } from '../scripts/setup.mjs'
 import { isAllowedSkip } from '../scripts/skips.mjs'
-import { CORE, isCore, MAIN, MAIN_PATHS, NODE_SMOKE, suiteOf } from '../scripts/suites.mjs'
+import { CORE, isCore, MAIN, MAIN_PATHS, suiteOf } from '../scripts/suites.mjs'
 
 it('gives every feature a main path in `npm test`', () => {
   const features = readdirSync(join(root, 'src/features')).filter((name) => !name.includes('.'))
@@ -14,7 +14,7 @@ it('gives every feature a main path in `npm test`', () => {
 // vitest treats file names as filters, and silently ignores one that matches no file.
 it('names only integration tests that exist', () => {
   const runs = (file: string) => existsSync(join(root, file)) && suiteOf(file) === 'integration'
-  expect([...MAIN, ...NODE_SMOKE].filter((file) => !runs(file))).toEqual([])
+  expect(MAIN.filter((file) => !runs(file))).toEqual([])
 })
 
 it('has a suite for every test file, and for each file of the core', { timeout: 120_000 }, () => {

@@ -4,6 +4,9 @@ import { watchOutput } from '../terminal/output-failures.ts'
 
 export async function runProcess(descriptors: readonly number[]): Promise<void> {
   const { run } = await import('./run.ts')
+  const launcher = process.env['PLENUM_LAUNCHER']
+  // A program that this one starts may run another installation of Plenum.
+  delete process.env['PLENUM_LAUNCHER']
   const io: Io = {
     env: process.env,
     // A getter, because Node initializes standard input on first use and most commands never need it.
@@ -13,6 +16,7 @@ export async function runProcess(descriptors: readonly number[]): Promise<void> 
     stdout: process.stdout,
     stderr: process.stderr,
     descriptors,
+    launcher,
   }
   const output = watchOutput(process)
   output.finish(await run(process.argv.slice(2), io))

@@ -13,6 +13,8 @@ export interface Io {
   readonly stderr: OutputStream
   /** The inherited file descriptors above 2. Default: none. */
   readonly descriptors?: readonly number[]
+  /** The wheel's script, if that started this process. */
+  readonly launcher?: string | undefined
 }
 
 /** Resolves when the stream has accepted the text. */

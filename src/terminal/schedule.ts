@@ -90,7 +90,7 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   const given = withoutSchedule(screen.argv)
   const args = [...given, ...(job.flags ?? []).filter((flag) => !given.includes(flag))]
   const dryRun = startDryRun(options, screen)
-  const timer = { ...job, every, image, namespace, ...ownProgram(), args, preview: dryRun?.preview }
+  const timer = { ...job, every, image, namespace, ...ownProgram(screen), args, preview: dryRun?.preview }
   const { notes, ...written } = await scheduleJob(openHub(options, screen, 'unchecked'), schedule, timer, screen)
   const { name } = written
   const paths = written.files.map((file) => shellQuote(shown(file)))
@@ -116,9 +116,8 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   return 0
 }
 
-/** The wheel's script passes its own path as Node's name. */
-function ownProgram(): { program: string[]; launcher: string | undefined } {
-  return { program: process.argv.slice(0, 2), launcher: process.argv0.endsWith('/plenum') ? process.argv0 : undefined }
+function ownProgram({ io }: Screen): { program: string[]; launcher: string | undefined } {
+  return { program: process.argv.slice(0, 2), launcher: io.launcher }
 }
 
 /** Like `writeSchedule`, but writes a service. `hub` is undefined for a command that does not read plenum.yaml. */
@@ -136,7 +135,7 @@ export async function writeService(
   // sandbox makes that folder read-only.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
   const dryRun = startDryRun(options, screen)
-  const service = { ...job, ...ownProgram(), args, preview: dryRun?.preview }
+  const service = { ...job, ...ownProgram(screen), args, preview: dryRun?.preview }
   const written = scheduleService(hub, service, options.processEnv)
   const { name } = written
   const { variables = [] } = job

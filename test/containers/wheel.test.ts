@@ -1,19 +1,17 @@
-/** Installs the wheel on hosts that have no Node, and follows the quickstart and the single-server guide there. */
+/** Installs the wheel on hosts that have Node but no npm, and follows the quickstart and the single-server guide there. */
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { OFFLINE_WHEELS } from '../../scripts/wheel.mjs'
+import { HOST_WHEEL_FOLDER } from '../../scripts/wheel.mjs'
 import { agree, blocksIn, follow, pagePart } from './guide.helper.ts'
 import { newSite, NO_HOSTS, POSTGRES_PASSWORD } from './hosts.helper.ts'
 import { FIRST_LOGIN, firstLogin, lookUpLogin, prepareHub, RENEWAL, statusOn } from './production.helper.ts'
 
 const UNABLE =
-  NO_HOSTS ?? (existsSync(OFFLINE_WHEELS) ? undefined : 'needs the wheels that `npm test -- containers` builds')
+  NO_HOSTS ?? (existsSync(HOST_WHEEL_FOLDER) ? undefined : 'needs the wheel that `npm test -- containers` builds')
 const ROOT = { user: 'root' }
 const PATIENT = { timeout: 180_000, interval: 2000 }
-const WITHOUT_NODE = `rm -r /opt/node /usr/local/bin/{node,npm,plenum}
-chmod -R a+rX /wheels
-printf '[global]\\nno-index = true\\nfind-links = /wheels\\n' >/etc/pip.conf`
+const WITHOUT_PLENUM = 'rm /usr/local/bin/{npm,plenum}; chmod -R a+rX /wheels'
 const IN_HOME = 'python3 -m venv ~/tool; ~/tool/bin/pip install /wheels/plenum_cli-*.whl'
 
 let site, laptop, server, airflow, database
@@ -25,8 +23,8 @@ beforeAll(async () => {
   const hosts = await site.start({ laptop: ['operator'], vault: ['openbao'], airflow: ['airflow'], db: ['postgres'] })
   ;[laptop, server, airflow, database] = hosts
   for (const host of hosts) {
-    execFileSync('docker', ['cp', OFFLINE_WHEELS, `${host.container}:/wheels`])
-    await host.run(WITHOUT_NODE, ROOT)
+    execFileSync('docker', ['cp', HOST_WHEEL_FOLDER, `${host.container}:/wheels`])
+    await host.run(WITHOUT_PLENUM, ROOT)
   }
 })
 afterAll(() => site?.remove())
@@ -51,9 +49,9 @@ it('takes an ordinary user through the quickstart', async () => {
     const name = Object.keys(fields).find((one) => question.startsWith(one))
     return name === undefined ? agree(shown) : `${fields[name]}\r`
   }
-  const setUp = 'cd shop; export PATH=~/.local/bin:$PATH AIRFLOW__CORE__PARALLELISM=1; command -v node || echo no Node'
+  const setUp = 'cd shop; export PATH=~/.local/bin:$PATH AIRFLOW__CORE__PARALLELISM=1'
   const shown = await database.type(`${setUp}\n${textOf('sh')}`, answer, user)
-  expect(shown).toMatch(/no Node[^]*ok +warehouse[^]*connected as postgres[^]*Airflow is ready[^]*no problems/)
+  expect(shown).toMatch(/ok +warehouse[^]*connected as postgres[^]*Airflow is ready[^]*no problems/)
   expect(shown).not.toContain(POSTGRES_PASSWORD)
 })
 
@@ -67,7 +65,7 @@ it("refuses to install a server from a Plenum in root's home", async () => {
 })
 
 it('runs the units of a single server, also after a reboot', async () => {
-  const [install] = blocksIn(pagePart('start/install.md', { from: '## Install on a server' }))
+  const [install] = blocksIn(pagePart('start/install.md', { from: '### Plenum on a server' }))
   for (const host of [laptop, server, airflow]) await host.run(`cd /wheels\n${install.text}`, ROOT)
   await prepareHub(laptop, database, { every: '90d' })
   const guide = blocksIn(pagePart('operate/single-server.md', { to: '## Maintain the server' }))

@@ -5,7 +5,7 @@
  * `1` equals `1.0` but not `"1"`. A fingerprint is meaningless outside the run that generated the HMAC key, so a plan
  * can safely contain fingerprints instead of values.
  */
-import { createHmac, createSecretKey, type KeyObject, randomBytes } from 'node:crypto'
+import { createHmac, randomBytes } from 'node:crypto'
 import { canonicalJson, type Json } from './exact-json.ts'
 import { Sensitive } from './sensitive.ts'
 
@@ -19,13 +19,8 @@ export function fingerprintKey(bytes: Buffer = randomBytes(32)): FingerprintKey 
   return new Sensitive(bytes)
 }
 
-const KEY_OBJECTS = new WeakMap<FingerprintKey, KeyObject>()
-
-/** Node 24.19 takes seven times as long for a key that is given as bytes. */
 export function hmacWith(key: FingerprintKey): ReturnType<typeof createHmac> {
-  const object = KEY_OBJECTS.get(key) ?? createSecretKey(key.reveal())
-  KEY_OBJECTS.set(key, object)
-  return createHmac('sha256', object)
+  return createHmac('sha256', key.reveal())
 }
 
 export function fingerprint(value: Sensitive<Json>, key: FingerprintKey): Fingerprint {

@@ -16,8 +16,6 @@ export function withStableProgram<T extends Pick<Invocation, 'program' | 'launch
   job: T,
   shell: NodeJS.ProcessEnv,
 ): T {
-  // The wheel's script finds both programs itself.
-  if (job.launcher !== undefined) return { ...job, program: [job.launcher] }
   const [node = '', script = ''] = job.program
   const nodes = programsOnPath('node', { PATH: [shell['PATH'], dirname(node)].join(delimiter) })
   const plenums = programsOnPath('plenum', shell)
@@ -32,6 +30,8 @@ export function withStableProgram<T extends Pick<Invocation, 'program' | 'launch
     .map((first) => [...new Set([...first, ...usual])].join(delimiter))
     .find((one) => finds(one, 'node', node))
   if (PATH === undefined || !isExecutable(ENV_PROGRAM)) return job
+  // The wheel's script finds Plenum itself, but needs Node on the PATH.
+  if (job.launcher !== undefined) return { ...job, program: [job.launcher], env: { ...job.env, PATH } }
   const program = finds(PATH, 'plenum', script) ? SYSTEM_PROGRAM : [ENV_PROGRAM, 'node', script]
   return { ...job, program, env: { ...job.env, PATH } }
 }

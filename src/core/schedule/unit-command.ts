@@ -1,9 +1,12 @@
 /** Reads the command out of a unit or cron entry that any release of Plenum generated. Pure. */
+import { SYSTEM_PATH } from '../systemd/host.ts'
+
+const CRON_PATH = '/usr/bin:/bin'
 
 export interface UnitCommand {
   readonly folder: string
-  /** The PATH that the file sets, if any. */
-  readonly path: string | undefined
+  /** The PATH that the file sets, or else the scheduler's. */
+  readonly path: string
   /** The program and its arguments. */
   readonly words: readonly string[]
 }
@@ -23,7 +26,7 @@ function commandOfService(text: string): UnitCommand | undefined {
   const words = wordsOf(values('ExecStart').at(-1) ?? '')
   return {
     folder,
-    path: pathIn(values('Environment').flatMap(wordsOf)),
+    path: pathIn(values('Environment').flatMap(wordsOf)) ?? SYSTEM_PATH,
     words: words.map((word, at) => (at === 0 ? word : word.replaceAll('$$', '$'))),
   }
 }
@@ -35,7 +38,7 @@ function commandOfCronEntry(text: string): UnitCommand | undefined {
   )
   const start = rest.findIndex((word) => !/^\w+=/.test(word))
   if (folder === undefined || and !== '&&' || start < 0) return undefined
-  return { folder, path: pathIn(rest.slice(0, start)), words: rest.slice(start) }
+  return { folder, path: pathIn(rest.slice(0, start)) ?? CRON_PATH, words: rest.slice(start) }
 }
 
 function pathIn(settings: readonly string[]): string | undefined {

@@ -65,7 +65,7 @@ export async function requireStartInUnit(...properties: readonly string[]): Prom
   if (failure !== undefined)
     throw unfit(
       `a service cannot start Plenum: \`plenum --version\` fails with ${[...properties, `PATH=${SYSTEM_PATH}`].join(', ')}`,
-      'install Plenum and its Python or Node for all users, outside /home and /root (docs/start/install.md#install-on-a-server)',
+      'install Node 26 and Plenum for all users, outside /home and /root (docs/start/install.md#install-on-a-server)',
     )
 }
 

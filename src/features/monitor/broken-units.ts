@@ -7,7 +7,6 @@ import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { ENV_PROGRAM } from '../../core/schedule/program.ts'
 import { commandOf, type UnitCommand } from '../../core/schedule/unit-command.ts'
 import { jobName } from '../../core/schedule/write.ts'
-import { SYSTEM_PATH } from '../../core/systemd/host.ts'
 import { type Finding, notChecked, problem } from '../../core/health/outcome.ts'
 
 const INSTALLED_IN = ['/etc/systemd/system', '/etc/cron.d']
@@ -46,10 +45,7 @@ function checkUnit(file: string): Finding[] {
     )
 }
 
-function missingPrograms({
-  words: [program = '', second = '', third = ''],
-  path = SYSTEM_PATH,
-}: UnitCommand): string[] {
+function missingPrograms({ words: [program = '', second = '', third = ''], path }: UnitCommand): string[] {
   const isSearched = program === ENV_PROGRAM
   const find = (name: string): string | undefined =>
     path
@@ -58,7 +54,10 @@ function missingPrograms({
       .find((file) => !isMissing(file))
   const python = pythonOfWheel(isSearched ? find(second) : program)
   const files = isSearched ? (second === 'node' ? [third] : []) : [program, second]
-  const names = isSearched && python === undefined && ['node', 'plenum'].includes(second) ? [second, 'node'] : []
+  const names = [
+    ...(isSearched && second === 'plenum' ? [second] : []),
+    ...(python !== undefined || (isSearched && ['node', 'plenum'].includes(second)) ? ['node'] : []),
+  ]
   return [
     ...names.filter((name) => find(name) === undefined).map((name) => `\`${name}\` is not on its PATH`),
     ...[...files, python ?? '']
@@ -67,7 +66,7 @@ function missingPrograms({
   ]
 }
 
-/** Returns the interpreter if `file` is the wheel's script, which needs no Node on the PATH. */
+/** Returns the interpreter if `file` is the wheel's script. */
 function pythonOfWheel(file: string | undefined): string | undefined {
   if (file === undefined || basename(file) !== 'plenum') return undefined
   // A version manager's shim can be a large binary.
