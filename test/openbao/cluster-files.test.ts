@@ -92,14 +92,14 @@ describe('the files of a cluster', () => {
 })
 
 describe('a local test cluster', () => {
-  it('is not configured, downloaded or started by a dry run', async () => {
+  it('is not configured or started by a dry run', async () => {
     const home = mkdtempSync(join(base, 'preview-'))
     const preview = (words: string, env = {}) =>
       previewIn(home, () =>
         runPlenum(`cluster ${words} --dir local --dry-run`.split(' '), { cwd: home, env: { HOME: home, ...env } }),
       )
     expect(await preview('config --compose')).toContain('would write local/compose.yaml')
-    expect(await preview('up', { PATH: home })).toMatch(/write local.cluster.json\nwould download[^]*start bao-3/)
+    expect(await preview('up', { PLENUM_OPENBAO: PROGRAMS.openbao })).toMatch(/local.cluster.json\n[^]*start bao-3/)
     writeClusterFiles(await planClusterFiles({ ...at(''), dir: join(home, 'local'), node: await freeNodes(1) }))
     expect(await preview('up', { PLENUM_OPENBAO: PROGRAMS.openbao })).toMatch(/^would start bao-1 at /)
     expect(await preview('down')).toBe('')

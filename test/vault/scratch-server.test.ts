@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
@@ -123,11 +123,8 @@ afterAll(async () => {
   await transit.stop()
 })
 
-it('stores a backup untested if there is no server binary, and uses no download or cached binary', async () => {
-  const trap = `#!/bin/sh\n: > ${c.at('was-run')}\n`
-  mkdirSync(c.at('cache/plenum'), { recursive: true })
-  for (const file of ['bin/python3', 'cache/plenum/bao-2.7.2']) writeFileSync(c.at(file), trap, { mode: 0o755 })
-  const bare = { PATH: barePath(), PLENUM_VAULT: '', PLENUM_OPENBAO: '', XDG_CACHE_HOME: c.at('cache') }
+it('stores a backup untested if there is no server binary', async () => {
+  const bare = { PATH: barePath(), PLENUM_VAULT: '', PLENUM_OPENBAO: '' }
 
   const nightly = await plenum('backup --to untested --recipient a.pub', bare)
   expect(nightly).toMatchObject({ status: 0, stderr: expect.stringMatching(/stored but untested[^]*hashicorp\.com/) })
@@ -135,7 +132,6 @@ it('stores a backup untested if there is no server binary, and uses no download 
   expect(asked).toMatchObject({ status: 1, stderr: expect.stringContaining('`vault` was not found on PATH') })
   expect(readdirSync(c.at('untested')).filter((name) => name.endsWith('.snap.age'))).toHaveLength(2)
   expect(Object.keys(await readBackupState(root, c.hub.hub))).toEqual(['last', 'fingerprint'])
-  expect(existsSync(c.at('was-run'))).toBe(false)
 })
 
 it('tests a KV-only snapshot without a sandbox, and uses none of its audit devices', async () => {

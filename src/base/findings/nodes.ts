@@ -39,7 +39,7 @@ export const NODES = {
     fix: 'pass a new certificate to `plenum cluster config --tls-from`',
   },
   'cluster-no-openbao': {
-    happened: 'OpenBao is not installed, and could not be downloaded from PyPI with the pinned checksum',
+    happened: 'OpenBao is not installed',
     fix: 'add `bao` to PATH, or set `PLENUM_OPENBAO` to its path',
   },
   'cluster-no-vault': {

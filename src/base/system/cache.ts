@@ -41,7 +41,7 @@ const MAX_FILE_BYTES = 256 * 1024 * 1024
 /** The number of folders whose records are kept. */
 const MAX_SUBJECTS = 50
 
-export function cacheFolder(env: NodeJS.ProcessEnv): string {
+function cacheFolder(env: NodeJS.ProcessEnv): string {
   const { XDG_CACHE_HOME: base = '' } = env
   return join(isAbsolute(base) ? base : join(env['HOME'] || homedir(), '.cache'), 'plenum')
 }

@@ -48,7 +48,7 @@ export async function withScratchNode<T>(
   const { signal } = session
   const snapshot = await readRaftSnapshot(fetched.snapshot, backup.name)
   const storageKeys = snapshot.entries.map(({ key }) => key)
-  const { server, path: program, mismatch } = await chooseProgram(session, backup, storageKeys)
+  const { server, path: program, mismatch } = chooseProgram(session, backup, storageKeys)
   return inScratchFolder(async (outer) => {
     // Name the folder `scratch`, because error messages use the folder's name as the server's name.
     const folder = join(outer, 'scratch')

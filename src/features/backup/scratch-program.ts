@@ -24,20 +24,16 @@ export interface ScratchProgram {
 }
 
 /** Finds a server binary, preferring the product that took the snapshot. @throws {CommandError} 'backup-no-program' */
-export async function chooseProgram(
-  session: Session,
-  backup: Backup,
-  keys: readonly string[],
-): Promise<ScratchProgram> {
+export function chooseProgram(session: Session, backup: Backup, keys: readonly string[]): ScratchProgram {
   const env = session.env.all()
   const server = serverOfSnapshot(keys)
-  const matching = await findProgram(server, env)
+  const matching = findProgram(server, env)
   if (matching !== undefined) return { server, path: matching }
   const { reason, hint } = explainMissingProgram(server, env)
   const missing = (more = '') =>
     new CommandError('backup-no-program', `${backup.name} needs ${serverTitle(server)}, but ${reason}${more}`, { hint })
   // OpenBao can migrate Vault's storage, but Vault cannot open OpenBao's.
-  const other = server === 'vault' ? await findProgram('openbao', env) : undefined
+  const other = server === 'vault' ? findProgram('openbao', env) : undefined
   if (other === undefined) throw missing()
   warn(session.observer, `${reason}, so OpenBao is used to open this HashiCorp Vault snapshot`, hint)
   return {

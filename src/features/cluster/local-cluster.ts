@@ -13,7 +13,7 @@ import { shown } from '../../core/runtime/open-hub.ts'
 import { freePorts } from '../../core/runtime/embedded/ports.ts'
 import { checkClusterFiles } from './check-files.ts'
 import { type ClusterFiles, planClusterFiles, previewClusterFiles, writeClusterFiles } from './configure.ts'
-import { findUnlessDownloadable, programForTestCluster } from './find-program.ts'
+import { installedServer, requireProgram } from './find-program.ts'
 import {
   type ClusterFolder,
   type ClusterOptions,
@@ -24,7 +24,6 @@ import {
   sealVariables,
 } from '../../core/cluster/folder.ts'
 import { configFlag, startNode } from './node-process.ts'
-import { previewDownload } from './openbao-wheel.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 import { isAlive } from '../../base/system/proc.ts'
@@ -60,7 +59,7 @@ export async function startRehearsal(options: LocalClusterOptions, observer: Obs
   const chosen = choose(folder, options)
   warnOfProblems(options, observer)
   const processEnv = processEnvOf(options)
-  const program = await programForTestCluster(raftServerOf(folder), processEnv, observer)
+  const program = requireProgram(raftServerOf(folder), processEnv)
   const results = await Promise.allSettled(
     chosen.map(async (node) => {
       const home = homeOf(folder, node)
@@ -82,14 +81,10 @@ export async function previewStart(options: LocalClusterOptions, observer: Obser
     (node) => planned !== undefined || runningPid(folder, node) === undefined,
   )
   if (planned === undefined) warnOfProblems(options, observer)
-  const processEnv = processEnvOf(options)
-  const program = await findUnlessDownloadable(raftServerOf(folder), processEnv)
+  const program = requireProgram(raftServerOf(folder), processEnvOf(options))
   return [
     ...(planned === undefined ? [] : previewClusterFiles(planned, options)),
-    ...(program === undefined ? [previewDownload(processEnv)] : []),
-    ...stopped.map(
-      ({ name, address }) => `start ${name} at ${address}${program === undefined ? '' : ` with ${program}`}`,
-    ),
+    ...stopped.map(({ name, address }) => `start ${name} at ${address} with ${program}`),
   ]
 }
 
@@ -99,7 +94,11 @@ export async function previewStart(options: LocalClusterOptions, observer: Obser
  */
 async function planMissingFolder(options: LocalClusterOptions): Promise<ClusterFiles | undefined> {
   if (options.node !== undefined || readClusterFolder(options) !== undefined) return undefined
-  return planClusterFiles({ ...options, node: await loopbackNodes(3, FIRST_PORT) })
+  const env = processEnvOf(options)
+  const server = installedServer(env)
+  // Fail before the folder exists, because it would tie the cluster to a server that is not installed.
+  requireProgram(server, env)
+  return planClusterFiles({ ...options, server, node: await loopbackNodes(3, FIRST_PORT) })
 }
 
 /**
