@@ -8,7 +8,8 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { isPair, parse, parseDocument, stringify, visit } from 'yaml'
 import { parseDotenv, readEnvLayers, renameKey, setValue } from '../src/hub/index.ts'
-import { withVariable } from '../src/core/entries/env-files.ts'
+import { decodeText, encodeLike } from '../src/base/text/index.ts'
+import { setVariable } from '../src/sources/clean-up/index.ts'
 
 const example = (name: string): string => readFileSync(join(import.meta.dirname, '../examples', name), 'utf8')
 const SEEDED = { seed: 16, numRuns: 300 }
@@ -67,7 +68,7 @@ it.each(['hub/.env.example', 'before-plenum/.env'])('changes each variable of %s
   const { values } = parseDotenv(text, new Map())
   expect(values.size).toBeGreaterThan(3)
   for (const [name, { line, lastLine }] of values) {
-    const [head = '', tail = ''] = String(withVariable(Buffer.from(text), name, 'NEW-VALUE')).split('NEW-VALUE')
+    const [head = '', tail = ''] = String(setVariable(text, name, 'NEW-VALUE')).split('NEW-VALUE')
     const old = text.slice(head.length, text.length - tail.length)
     expect([head + old + tail, head.split('\n').length, (head + old).split('\n').length]).toEqual([
       text,
@@ -90,13 +91,14 @@ it('changes a variable in a .env file of any form and encoding', async () => {
     old: fc.constantFrom('old', 'o d#', "'o\nd'", '"o\\"d # x"'),
     end: fc.constantFrom('', '  ', ' # note'),
     newline: fc.constantFrom('\n', '\r\n'),
-    form: fc.constantFrom(['utf8', ''], ['utf8', '\uFEFF'], ['utf16le', '\uFEFF'], ['latin1', '']),
+    form: fc.constantFrom(['utf8', ''], ['utf8', '\uFEFF'], ['utf16le', '\uFEFF']),
   })
   await fc.assert(
     fc.property(parts, ODD, ({ above, below, start, old, end, newline, form: [encoding, mark] }, value) => {
       const bytes = (text: string): Buffer => Buffer.from(text, encoding)
       const [head, tail] = [bytes(mark + [...above, start].join(newline)), bytes([end, ...below].join(newline))]
-      const edited = withVariable(Buffer.concat([head, bytes(old), tail]), 'KEY', value) ?? Buffer.alloc(0)
+      const file = { shown: '.env', bytes: Buffer.concat([head, bytes(old), tail]) }
+      const edited = encodeLike(file, setVariable(decodeText(file), 'KEY', value) ?? '')
       expect([edited.subarray(0, head.length), edited.subarray(edited.length - tail.length)]).toEqual([head, tail])
       const read = readEnvLayers(['.env'], new Map(), { read: () => edited }).get('KEY')
       expect(read?.kind === 'value' && read.value.reveal()).toBe(value)

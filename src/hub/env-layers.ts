@@ -2,13 +2,11 @@
  * Looks up the variables of `env` references in the process environment, then in the hub's env_files in order. The
  * first source that defines a variable wins, even if the value is empty.
  *
- * Invariant: if a value has an invalid encoding, the lookup reports it and never falls back to a later file. Only the
- * values of referenced variables need a valid encoding.
+ * Invariant: if a file is not valid text, the lookup reports it and never falls back to a later file.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { decodeText, MAX_FILE_SIZE, decodeLossy } from '../base/text/index.ts'
-import { type Dotenv, type DotenvValue, parseDotenv, type EnvSource } from './dotenv.ts'
-import { type FileContent, isAscii, lineOfNul } from './file-text.ts'
+import { type Dotenv, parseDotenv, type EnvSource } from './dotenv.ts'
+import { type FileContent, readText } from './file-text.ts'
 
 /** Reads env_files and the files of `file` references. */
 export interface HubFiles {
@@ -33,18 +31,14 @@ export interface EnvFile {
   readonly path: string
   /** Undefined when the file cannot be read. */
   readonly content: Dotenv | undefined
-  /** The 1-based numbers of the lines that are not valid UTF-8. */
-  readonly badLines: readonly number[]
-  /**
-   * True if the file mixes encodings: some lines are invalid UTF-8, while others contain valid non-ASCII characters.
-   */
-  readonly isMixed: boolean
+  /** The first line that is not valid text, if any. Such a file has no `content`. */
+  readonly notTextAt: number | undefined
   readonly isTooLarge: boolean
 }
 
 export type EnvValue =
   | { readonly kind: 'value'; readonly value: Sensitive<string> }
-  /** The variable is set, but its value is not valid text. `file` is undefined for the process environment. */
+  /** The variable may be set in a file that is not valid text. `file` is undefined for the process environment. */
   | { readonly kind: 'not-text'; readonly file: EnvFile | undefined; readonly line: number }
   /** The variable may be set in a file whose `${NAME}` references exceed the limit at this line. */
   | { readonly kind: 'too-large'; readonly file: EnvFile; readonly line: number }
@@ -66,10 +60,11 @@ export function readEnvLayers(paths: readonly string[], env: EnvSource, source: 
       if (own?.includes(REPLACEMENT_CHARACTER) === true) return { kind: 'not-text', file: undefined, line: 1 }
       if (own !== undefined) return { kind: 'value', value: sensitive(own) }
       for (const file of files) {
+        if (file.notTextAt !== undefined) return { kind: 'not-text', file, line: file.notTextAt }
         const line = file.content?.tooLargeAt
         if (line !== undefined) return { kind: 'too-large', file, line }
         const found = file.content?.values.get(name)
-        if (found !== undefined) return valueIn(file, found)
+        if (found !== undefined) return { kind: 'value', value: found.value }
       }
       return undefined
     },
@@ -80,28 +75,11 @@ const REPLACEMENT_CHARACTER = '\uFFFD'
 
 function readEnvFile(path: string, env: EnvSource, source: HubFiles): EnvFile {
   const written = source.read(path)
-  const isTooLarge = written !== undefined && written.length > MAX_FILE_SIZE
-  const whole = { path, badLines: [], isMixed: false, isTooLarge }
-  if (written === undefined || isTooLarge) return { ...whole, content: undefined }
-  if (typeof written === 'string') return { ...whole, content: parseDotenv(written, env) }
-  const { text, badLines } = decodeText({ bytes: written })
-  const nul = lineOfNul(text)
-  if (badLines.length === 0)
-    return { ...whole, content: parseDotenv(text, env), badLines: nul === undefined ? [] : [nul] }
-  // Replace only the invalid bytes, not whole lines, so that each line still parses as an assignment, a comment or part
-  // of a multi-line value.
-  const content = parseDotenv(decodeLossy({ bytes: written }), env)
-  return { ...whole, content, badLines, isMixed: !isAscii(text) }
-}
-
-function valueIn(file: EnvFile, found: DotenvValue): EnvValue {
-  const { badLines, content } = file
-  const { value } = found
-  const [first] = badLines
-  if (first === undefined || !/[\uFFFD\0]/.test(value.reveal())) return { kind: 'value', value }
-  // The invalid bytes may come from an earlier line, through a `${NAME}` expansion.
-  const taken = found.references.flatMap(({ name }) => content?.values.get(name) ?? [])
-  const within = (bad: number): boolean =>
-    [found, ...taken].some(({ line, lastLine }) => bad >= line && bad <= lastLine)
-  return { kind: 'not-text', file, line: badLines.find(within) ?? first }
+  const reading = written === undefined ? undefined : readText(written)
+  return {
+    path,
+    content: reading?.kind === 'text' ? parseDotenv(reading.text, env) : undefined,
+    notTextAt: reading?.kind === 'not-text' ? reading.line : undefined,
+    isTooLarge: reading?.kind === 'too-large',
+  }
 }

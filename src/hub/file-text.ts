@@ -6,7 +6,8 @@
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { withoutFinalNewline, withoutNewline } from '../base/text/final-newline.ts'
-import { decodeText, type Encoding, MAX_FILE_SIZE } from '../base/text/index.ts'
+import { decodeExactly } from '../base/text/decode.ts'
+import { decodeText, type Encoding, MAX_FILE_SIZE, NotTextError } from '../base/text/index.ts'
 
 /** A file's bytes, or its text if the caller has already decoded it. */
 export type FileContent = string | Uint8Array
@@ -28,12 +29,9 @@ export interface FileForm {
   readonly newline?: LastNewline | undefined
 }
 
-/**
- * The reason why a file cannot be used as text. `line` is the first invalid line (1-based). `isMixed` means that the
- * file mixes encodings: other lines contain valid non-ASCII characters.
- */
+/** The reason why a file cannot be used as text. `line` is the first invalid line (1-based). */
 export type DecodeFailure =
-  | { readonly kind: 'not-text'; readonly encoding: string; readonly line: number; readonly isMixed: boolean }
+  | { readonly kind: 'not-text'; readonly encoding: string; readonly line: number }
   /** The file is UTF-8 but plenum.yaml specifies another encoding, which would garble its non-ASCII characters. */
   | { readonly kind: 'is-utf8'; readonly encoding: string }
   | { readonly kind: 'too-large'; readonly most: number }
@@ -45,15 +43,23 @@ export type ValueReading = { readonly kind: 'value'; readonly value: Sensitive<s
 export function readText(content: FileContent, most: number = MAX_FILE_SIZE, encoding?: Encoding): TextReading {
   if (content.length > most) return { kind: 'too-large', most }
   if (typeof content === 'string') return { kind: 'text', text: content.replace(/^\uFEFF/, '') }
-  const { text, badLines } = decodeText({ bytes: content }, encoding)
-  if (encoding !== undefined && !isAscii(text)) {
-    const other = decodeText({ bytes: content })
-    if (other.badLines.length === 0 && other.text !== text) return { kind: 'is-utf8', encoding }
+  const notText = (line: number): TextReading => ({ kind: 'not-text', encoding: encoding ?? 'UTF-8', line })
+  try {
+    const text = decodeText({ bytes: content, shown: '' }, encoding)
+    const utf8 = encoding && decodeExactly(content)
+    if (encoding && utf8 && utf8.replace(/^\uFEFF/, '') !== text) return { kind: 'is-utf8', encoding }
+    const at = text.search(encoding === undefined ? NOT_IN_TEXT : NOT_IN_WINDOWS_TEXT)
+    return at === -1 ? { kind: 'text', text } : notText(text.slice(0, at).split('\n').length)
+  } catch (error) {
+    if (error instanceof NotTextError) return notText(error.line)
+    throw error
   }
-  const line = badLines[0] ?? lineOfNul(text)
-  if (line === undefined) return { kind: 'text', text }
-  return { kind: 'not-text', encoding: encoding ?? 'UTF-8', line, isMixed: !isAscii(text) }
 }
+
+/** Text has no NUL characters, but UTF-16 without a byte order mark does. */
+const NOT_IN_TEXT = /\0/
+/** The decoder also passes on the five bytes that Windows-1252 does not assign, which show that the file is not in it. */
+const NOT_IN_WINDOWS_TEXT = /[\0\u0081\u008D\u008F\u0090\u009D]/
 
 /** Decodes the value of a `file` reference. */
 export function readFileValue(content: FileContent, { encoding, newline }: FileForm): ValueReading {
@@ -78,23 +84,4 @@ export function describeDecodeFailure(reason: DecodeFailure, shown: string): str
   return `${shown} is larger than ${Math.floor(reason.most / 1024 / 1024)} MB`
 }
 
-export function isAscii(text: string): boolean {
-  return !/[^\0-\u007F]/.test(text)
-}
-
-/** Returns the hint for a file that is not valid UTF-8. `shown` is its path relative to the working directory. */
-export function saveAsUtf8(shown: string, isMixed: boolean): string {
-  if (isMixed) return 'save this line as UTF-8, like the rest of the file'
-  const [file, old] = [shown, `${shown}.old`].map((path) =>
-    /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`,
-  )
-  return `save the file as UTF-8; to convert it from Windows-1252, run:\n  cp -p ${file} ${old} && iconv -f windows-1252 -t utf-8 ${old} > ${file} && rm ${old}`
-}
-
-/**
- * Returns the line number of the first NUL character. Normal text has none, but UTF-16 without a byte order mark does.
- */
-export function lineOfNul(text: string): number | undefined {
-  const at = text.indexOf('\0')
-  return at === -1 ? undefined : text.slice(0, at).split('\n').length
-}
+export const SAVE_AS_UTF8 = 'save the file as UTF-8, or retype this line'

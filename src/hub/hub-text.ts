@@ -1,7 +1,7 @@
 /** Decodes plenum.yaml or a project file, or returns an error if it is too large or not valid text. Pure. */
 import { basename } from 'node:path'
 import { findEncodingProblem } from '../base/text/index.ts'
-import { describeDecodeFailure, type FileContent, readText, saveAsUtf8 } from './file-text.ts'
+import { describeDecodeFailure, type FileContent, readText, SAVE_AS_UTF8 } from './file-text.ts'
 import type { HubMessage } from './hub.ts'
 
 /**
@@ -32,7 +32,7 @@ export function readHubText(file: string, bytes: FileContent): HubText {
     at: { file, line: isNoText ? reading.line : 1, column: 1 },
     path: '',
     text: isNoText ? 'this line is not valid UTF-8 text' : describeDecodeFailure(reading, name),
-    hint: isNoText ? saveAsUtf8(name, reading.isMixed) : undefined,
+    hint: isNoText ? SAVE_AS_UTF8 : undefined,
   }
   return { kind: 'error', error }
 }

@@ -152,24 +152,12 @@ describe('a `file` reference', () => {
 })
 
 describe('an env file that is not UTF-8', () => {
-  const bytes = Buffer.from('# Gr\xfc\xdfe\nA=1 # \xfc\nB=p\xe4ss\nC="x\n\xe4"\nD=${B}\nE=5\n', 'latin1')
+  const bytes = Buffer.from('A=1\nB=p\xe4ss\n', 'latin1')
   const text = (name: string): string => withFiles(login(`{ env: ${name} }`), '[one.env, two.env]')
   const files = { '/hub/one.env': bytes, '/hub/two.env': 'B=other' }
 
-  it.each([
-    ['A', '1'],
-    ['E', '5'],
-  ])('still provides a variable that has no invalid bytes: %s', (name, value) => {
-    expect(resolved(text(name), { files })['login']).toBe(value)
-  })
-
-  it.each([
-    ['B', 3],
-    ['C', 5],
-    ['D', 3],
-  ])('rejects %s, reports the line, and does not fall back to a later file', (name, line) => {
-    const { message } = failure(text(name), { files })
-    expect(message).toContain(`the environment variable ${name} in /hub/one.env:${line} is not valid UTF-8 text`)
+  it.each(['A', 'B'])('provides no variable, and the lookup of %s does not fall back to a later file', (name) => {
+    expect(failure(text(name), { files }).message).toContain('/hub/one.env:2 is not valid UTF-8 text')
   })
 })
 

@@ -217,8 +217,9 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
     const found = layersOf(options).get(reference.name)
     if (found?.kind === 'too-large') return { reason: `${found.file.path}:${found.line}: ${EXPANSION_TOO_LARGE}` }
     if (found?.kind !== 'not-text') return found ?? {}
-    const where = found.file === undefined ? '' : ` in ${found.file.path}:${found.line}`
-    return { reason: `the environment variable ${reference.name}${where} is not valid UTF-8 text` }
+    const what =
+      found.file === undefined ? `the environment variable ${reference.name}` : `${found.file.path}:${found.line}`
+    return { reason: `${what} is not valid UTF-8 text` }
   }
   const content = options.files.read(reference.path)
   if (content === undefined) return {}

@@ -7,7 +7,7 @@
 import { decryptWith, type Identities } from '../base/encryption/index.ts'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { decodeShare, Quorum } from '../server/index.ts'
-import { readBytes, decodeLossy } from '../base/text/index.ts'
+import { readBytes, decodeText } from '../base/text/index.ts'
 import { CommandError, systemHint } from '../base/findings/failure.ts'
 import type { Io } from './io.ts'
 import { askSecret } from './question.ts'
@@ -143,7 +143,7 @@ async function textOf(path: string, name: string, io: Io): Promise<string> {
   try {
     if (bytes.length > MAX_SHARE_FILE_SIZE)
       throw wrongShares(`${name} is larger than 1 MB, which is too large for a file of unseal shares`)
-    return decodeLossy({ bytes })
+    return decodeText({ bytes, shown: name })
   } finally {
     bytes.fill(0)
   }

@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path'
 import { sensitive } from '../base/sensitive/index.ts'
-import { readBytes, decodeLossy } from '../base/text/index.ts'
+import { readBytes, decodeText, NotTextError } from '../base/text/index.ts'
 import { readCertificates } from './certificates.ts'
 import type { VaultClientOptions } from './client-options.ts'
 import { VaultClient } from './client.ts'
@@ -148,8 +148,9 @@ async function assertIssuingVault(folder: string, connection: Omit<VaultClientOp
 /** Returns the trimmed contents of a file in the folder. @throws {VaultUsageError} */
 export function readIn(folder: string, name: string): string {
   try {
-    return decodeLossy({ bytes: readBytes(join(folder, name)) }).trim()
+    return decodeText({ bytes: readBytes(join(folder, name)), shown: name }).trim()
   } catch (cause) {
+    if (cause instanceof NotTextError) throw unusable(folder, name, 'is not valid UTF-8', cause)
     throw unusable(folder, name, 'is missing or not readable by the current user', cause)
   }
 }

@@ -166,6 +166,10 @@ export const COMMAND = {
     happened: 'a file that Plenum wrote has been replaced by a pipe or device',
     fix: 'delete the pipe or device, or restore the file',
   },
+  'file-not-text': {
+    happened: 'a file is neither valid UTF-8, nor UTF-16 with a byte order mark, so Plenum read nothing from it',
+    fix: 'save the file as UTF-8, or retype the line that the message names',
+  },
   'file-too-large': {
     happened: 'a file exceeds the size limit for its type, so Plenum did not read it',
     fix: 'check that you specified the right file. If the file is damaged, restore it',

@@ -98,7 +98,7 @@ export const HUB = {
   },
   'hub-not-text': {
     happened:
-      '`plenum.yaml`, or a file or environment variable that it refers to, is not valid text. Plenum accepts UTF-8, UTF-16 with a byte order mark, or the specified `encoding`. In an env file, a line that is not UTF-8 is skipped with a warning, unless the hub needs the variable on that line',
+      '`plenum.yaml`, or a file or environment variable that it refers to, is not valid text. Plenum accepts UTF-8, UTF-16 with a byte order mark, or the specified `encoding`',
     fix: 'save the file as UTF-8. For a binary file such as a keytab, use `{ file: …, encoding: base64 }`',
   },
   'hub-number': {

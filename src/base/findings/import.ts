@@ -24,8 +24,9 @@ export const IMPORTING = {
     fix: 'store the value elsewhere, and skip it with `--except`. For references, simplify the line that the message names',
   },
   'import-not-text': {
-    happened: 'a file, or one of its lines, is not valid UTF-8',
-    fix: 'save the file as UTF-8',
+    happened:
+      'a file is UTF-16 without a byte order mark, has CR-only line endings, or starts with a Markdown code fence',
+    fix: 'save the file as plain UTF-8 text, with LF or CRLF line endings',
   },
   'import-json': {
     happened: 'a file is not valid JSON',

@@ -2,10 +2,9 @@
  * Reads and decodes user-written files: plenum.yaml, the files that it refers to, and all imported files. Plenum reads
  * such files only through this module.
  *
- * Invariant: invalid bytes are never replaced silently. The caller gets the affected line numbers and decides what to
- * do, because this module knows nothing about secrets or file formats.
+ * Invariant: a value is never read from a file with invalid bytes, and such a file is never edited.
  */
-export { decodeText, type DecodedText, encodeLike, type Encoding, isUtf16, decodeLossy } from './decode.ts'
+export { decodeLossy, decodeText, encodeLike, type Encoding, isText, isUtf16, NotTextError } from './decode.ts'
 export {
   FileLimitError,
   readBytes,

@@ -9,7 +9,7 @@ import { HttpError, type HttpRequest, type HttpResponse, sendRequest } from '../
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AwsV4Signer } from 'aws4fetch'
-import { MAX_FILE_SIZE, readWithinLimit, decodeLossy } from '../../base/text/index.ts'
+import { MAX_FILE_SIZE, readWithinLimit, decodeText } from '../../base/text/index.ts'
 import { sha256 } from './archive.ts'
 import { BackupError } from './errors.ts'
 import type { Destination } from './destination.ts'
@@ -156,7 +156,7 @@ export function bucketUrl(bucket: string, region: string, endpoint: string | und
 function credentialsOf(env: NodeJS.ProcessEnv) {
   const read = (name: string): string => {
     const file = env[`${name}_FILE`]
-    const value = (env[name] || (file ? decodeLossy({ bytes: readWithinLimit(file) }) : '')).trim()
+    const value = (env[name] || (file ? decodeText({ bytes: readWithinLimit(file), shown: file }) : '')).trim()
     if (/[^ -~]/.test(value)) throw refusal(`${name} must be a single line of ASCII`)
     return value
   }

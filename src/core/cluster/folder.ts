@@ -12,7 +12,7 @@ import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { environmentYaml } from './deployment.ts'
 import { type ClusterDescription, descriptionSchema, descriptionProblem, type RaftServer } from './description.ts'
-import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, decodeLossy } from '../../base/text/index.ts'
+import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, decodeText } from '../../base/text/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { findHub, type HubOptions, nearestHub, shown } from '../runtime/open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -96,11 +96,11 @@ export function validateDescription(value: unknown, refuse: (why: string) => Err
 }
 
 export function readText(file: string): string {
-  return decodeLossy({ bytes: readWithinLimit(file) })
+  return decodeText({ bytes: readWithinLimit(file), shown: file })
 }
 
 function readStoredText(file: string): string {
-  return decodeLossy({ bytes: readStoredFile(file, MAX_RECORD_SIZE) })
+  return decodeText({ bytes: readStoredFile(file, MAX_RECORD_SIZE), shown: file })
 }
 
 export function readIfExists(file: string): string | undefined {

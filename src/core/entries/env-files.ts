@@ -10,7 +10,6 @@ import { basename, dirname, join } from 'node:path'
 import { setVariable } from '../../sources/clean-up/index.ts'
 import { isSampleFile, readEnvLayers } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { encodeLike, isUtf16, decodeLossy } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
@@ -26,28 +25,15 @@ export function assignVariable(
   isSecret: boolean,
 ): string {
   const file = fileFor(open, name, isSecret)
-  const bytes = withVariable(edits.bytes(file), name, value.reveal())
-  if (bytes === undefined)
+  edits.edit(file, (text) => {
+    const edited = setVariable(text, name, value.reveal())
+    if (edited !== undefined) return edited
     throw notEditable(
       file,
       `after the edit, ${name} would not have the value you entered (check the file for an unclosed quote)`,
     )
-  edits.replace(file, bytes)
+  })
   return file
-}
-
-/** Returns the file's bytes with one variable changed, preserving the file's encoding. Pure. */
-export function withVariable(bytes: Buffer, name: string, value: string): Buffer | undefined {
-  const text = decodeLossy({ bytes })
-  if (encodeLike({ bytes }, text).equals(bytes)) {
-    const edited = setVariable(text, name, value)
-    return edited === undefined ? undefined : encodeLike({ bytes }, edited)
-  }
-  if (isUtf16({ bytes })) return undefined
-  // The file has lines in a legacy code page. Decoding it as latin1 preserves those lines, because latin1 maps each
-  // byte to one character.
-  const edited = setVariable(bytes.toString('latin1'), name, Buffer.from(value).toString('latin1'))
-  return edited === undefined ? undefined : Buffer.from(edited, 'latin1')
 }
 
 /** Checks whether the file is in a git repository and is not ignored, so that `git add` would stage it. */

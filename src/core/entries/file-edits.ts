@@ -5,7 +5,7 @@
 import { accessSync, constants, existsSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { type Hub, type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
-import { encodeLike, readStoredFile, decodeLossy } from '../../base/text/index.ts'
+import { encodeLike, readStoredFile, decodeText } from '../../base/text/index.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { type OpenHub, problemOf, shown } from '../runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
@@ -45,19 +45,14 @@ export class FileEdits {
   }
 
   text(path: string): string {
-    return decodeLossy({ bytes: this.bytes(path) })
-  }
-
-  /** @throws {CommandError} if the file is read-only. */
-  replace(path: string, bytes: Buffer): void {
-    if (!this.#stage(path, bytes)) return
-    this.#changed.add(path)
-    this.#result = undefined
+    return decodeText({ bytes: this.bytes(path), shown: shown(path) })
   }
 
   /** Edits a file's text, preserving its encoding. @throws {CommandError} */
   edit(path: string, change: (text: string) => string): void {
-    this.replace(path, this.#edited(path, change))
+    if (!this.#stage(path, this.#edited(path, change))) return
+    this.#changed.add(path)
+    this.#result = undefined
   }
 
   /** Like `edit`, for a change to comments only. The hub is not loaded or published again. @throws {CommandError} */

@@ -15,8 +15,8 @@ function composeFiles({ hub, target }: OpenHub): string[] {
 export function envFileWith(open: OpenHub, name: string): string | undefined {
   const { hub, files } = open
   const folders = [hub.folder, ...composeFiles(open).map((path) => dirname(path))]
-  return [...folders.map((folder) => join(folder, '.env')), ...hub.envFiles].find(
-    (path) => readEnvLayers([path], { get: () => undefined }, files).get(name) !== undefined,
+  return [...folders.map((folder) => join(folder, '.env')), ...hub.envFiles].find((path) =>
+    readEnvLayers([path], { get: () => undefined }, files).files[0]?.content?.values.has(name),
   )
 }
 

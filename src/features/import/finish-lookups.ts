@@ -25,7 +25,7 @@ import {
 import { readDagCode } from '../../sources/dags/index.ts'
 import { isDevServer } from '../doctor/index.ts'
 import { parseDotenv, type EnvSource } from '../../hub/index.ts'
-import { codeMountsOf, type Container, decodeText, type TextFile } from '../../sources/read/index.ts'
+import { codeMountsOf, type Container, decodeLossy, type TextFile } from '../../sources/read/index.ts'
 import { shown, type EnvironmentOptions, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { diskFilesWith } from './files.ts'
@@ -84,7 +84,7 @@ const NAMES_BACKEND = /^[^#\n]*VaultBackend/m
 
 function textOf(path: string, instead: ReadonlyMap<string, TextFile> = new Map()): string {
   const file = diskFilesWith(instead).read(path)
-  return file === undefined ? '' : decodeText(file).text
+  return file === undefined ? '' : decodeLossy(file)
 }
 
 const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'

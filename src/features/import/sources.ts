@@ -15,7 +15,6 @@ import {
 } from '../../airflow/db/index.ts'
 import {
   createRowReader,
-  decodeText,
   ImportError,
   readAirflowDatabase,
   readAirflowExport,
@@ -30,7 +29,7 @@ import {
   type TextFiles,
 } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { decodeLossy } from '../../base/text/index.ts'
+import { decodeText } from '../../base/text/index.ts'
 import { CONNECT_MS, databaseOfStack, dialService, openInStack } from './compose/database.ts'
 import { containersError, findStack, mayHaveData, type Stack } from './compose/stack.ts'
 import { commandRequest, requireDatabaseConsent } from './database-consent.ts'
@@ -245,7 +244,7 @@ export function defaultAirflowHome(options: ProcessEnvOptions): string {
  */
 function withDotenv(files: readonly TextFile[], options: ProcessEnvOptions): EnvSource {
   const env = envSourceOf(options)
-  const layers = files.map((file) => parseDotenv(decodeText(file).text, env).values)
+  const layers = files.map((file) => parseDotenv(decodeText(file), env).values)
   return {
     get: (name) =>
       env.get(name) ?? layers.map((values) => values.get(name)?.value.reveal()).find((value) => value !== undefined),
@@ -253,16 +252,13 @@ function withDotenv(files: readonly TextFile[], options: ProcessEnvOptions): Env
 }
 
 function keysIn(path: string): Sensitive<string> {
-  return reading(path, () => sensitive(decodeLossy({ bytes: bytesOf(resolve(path), path) }).trim()))
+  return reading(path, () => sensitive(decodeText({ bytes: bytesOf(resolve(path), path), shown: path }).trim()))
 }
 
-/**
- * Reads a config file, or returns undefined if it cannot be read. Undecodable bytes are tolerated, because they are
- * probably in comments.
- */
+/** Reads a config file, or returns undefined if it cannot be opened. */
 function readConfig(path: string): string | undefined {
   try {
-    return decodeLossy({ bytes: bytesOf(path) })
+    return decodeText({ bytes: bytesOf(path), shown: path })
   } catch (error) {
     if (error instanceof Error && 'syscall' in error) return undefined
     throw error

@@ -6,6 +6,7 @@ import { airflowCredentialsDir } from '../../core/credentials/airflow-files.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { backendConfig } from '../../core/workloads/local-settings.ts'
+import { NotTextError } from '../../base/text/index.ts'
 import { readEnvLayers } from '../../hub/env-layers.ts'
 import { connectsToServer, readsOnlyHub, refersToPlenumFile } from '../../sources/clean-up/index.ts'
 import { jsonObjectOf } from '../../airflow/index.ts'
@@ -22,6 +23,8 @@ export function replacedBackends(open: OpenHub): Problem[] {
   const { hub, env } = open
   const paths = [resolve('.env'), ...['.env', ...hub.envFiles].map((path) => resolve(hub.folder, path))]
   const layers = readEnvLayers([...new Set(paths)], env, open.files)
+  for (const { path, notTextAt } of layers.files)
+    if (notTextAt !== undefined) throw new NotTextError(shown(path), notTextAt, 'UTF-8')
   const variable = (name: string): string | undefined => {
     const found = layers.get(name)
     return found?.kind === 'value' ? found.value.reveal() : undefined

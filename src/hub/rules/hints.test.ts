@@ -72,21 +72,14 @@ describe('hints for files that are not valid text', () => {
   const hintFor = (text: string, bytes: Buffer) =>
     messagesOf(load(text, { files: { '/hub/f': bytes, '/hub/.env': bytes } }))[0]?.hint
   const latin = Buffer.from('A=\xfc', 'latin1')
-  const mixed = Buffer.concat([Buffer.from('B=ü\n'), latin])
 
   it('show the file reference in the form that is allowed at its position', () => {
     expect(hintFor(secret('{ k: { file: f } }'), latin)).toBe(
       'for a binary file, such as a keytab, use  { file: f, encoding: base64 }\nfor text saved by an old Windows editor, use  { file: f, encoding: windows-1252 }',
     )
     const long = 'for a binary file, such as a keytab, use  { file: { path: f, encoding: base64 } }'
-    expect(hintFor(variable('a', '{ file: f }'), mixed)).toBe(long)
-    expect(hintFor(connection('extra: { x: { file: f } }'), mixed)).toBe(long)
-  })
-
-  it('include a command that converts the file to UTF-8, unless that would break its other lines', () => {
-    const text = hub(`${HEAD}env_files: [.env]`)
-    expect(hintFor(text, latin)).toContain('iconv -f windows-1252 -t utf-8 .env.old > .env && rm .env.old')
-    expect(hintFor(text, mixed)).toBe('save this line as UTF-8, like the rest of the file')
+    expect(hintFor(variable('a', '{ file: f }'), latin)).toContain(long)
+    expect(hintFor(connection('extra: { x: { file: f } }'), latin)).toContain(long)
   })
 })
 

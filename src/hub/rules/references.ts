@@ -18,7 +18,7 @@ import { INVALID_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
 import { EXPANSION_HINT, EXPANSION_TOO_LARGE } from '../../base/text/expansion-budget.ts'
 import { type EnvLayers, readEnvLayers } from '../env-layers.ts'
 import { splitFieldPath } from '../field-path.ts'
-import { describeDecodeFailure, readFileValue, saveAsUtf8 } from '../file-text.ts'
+import { describeDecodeFailure, readFileValue, SAVE_AS_UTF8 } from '../file-text.ts'
 import type { Hub, Reference } from '../hub.ts'
 import { Findings, isVariableName, unsetVariable } from '../messages.ts'
 import type { DraftEntry, DraftField } from '../normalise.ts'
@@ -111,12 +111,8 @@ function checkVariable(
       text,
       hint: 'set the variable from a UTF-8 terminal, or put the value in a file',
     })
-  } else {
-    const { file, line } = found
-    const text = `cannot read the variable ${name}: this line is not valid UTF-8 text`
-    const hint = saveAsUtf8(relative(draft.hub.folder, file.path), file.isMixed)
-    findings.errorAt({ file: file.path, line, column: 1 }, field.path, { code: 'hub-not-text', text, hint })
   }
+  // `checkEnvFiles` reports an env file that is not valid text.
   return true
 }
 
@@ -148,8 +144,10 @@ function checkFile(
     isAnyJson
       ? `{ file: { path: ${yamlPath(shown)}, encoding: ${encoding} } }`
       : `{ file: ${yamlPath(shown)}, encoding: ${encoding} }`
-  const ways = [`for a binary file, such as a keytab, use  ${written('base64')}`]
-  if (!reading.isMixed) ways.push(`for text saved by an old Windows editor, use  ${written('windows-1252')}`)
+  const ways = [
+    `for a binary file, such as a keytab, use  ${written('base64')}`,
+    `for text saved by an old Windows editor, use  ${written('windows-1252')}`,
+  ]
   findings.error(spot, { code: 'hub-not-text', text, hint: ways.join('\n') })
 }
 
@@ -222,11 +220,14 @@ function whereToSet(name: string, { envFiles, folder }: Hub): string {
 }
 
 function checkEnvFiles({ draft, findings }: Context, layers: EnvLayers, isNeeded: boolean): void {
-  for (const [index, { path, content, badLines, isMixed, isTooLarge }] of layers.files.entries()) {
+  for (const [index, { path, content, notTextAt, isTooLarge }] of layers.files.entries()) {
     const spot = { path: ['env_files', index], on: 'value' } as const
     if (isTooLarge) {
       const text = describeDecodeFailure({ kind: 'too-large', most: MAX_FILE_SIZE }, relative(draft.hub.folder, path))
       findings.error(spot, { code: 'hub-too-large', text })
+    } else if (notTextAt !== undefined) {
+      const complaint = { code: 'hub-not-text', text: 'this line is not valid UTF-8 text', hint: SAVE_AS_UTF8 } as const
+      findings.errorAt({ file: path, line: notTextAt, column: 1 }, spot.path, complaint)
     } else if (content === undefined && isNeeded) {
       // A missing env file is an error only if a variable is also missing. In CI, the process environment may provide
       // all variables.
@@ -240,11 +241,6 @@ function checkEnvFiles({ draft, findings }: Context, layers: EnvLayers, isNeeded
     for (const { line, text } of content?.problems ?? []) {
       findings.warningAt({ file: path, line, column: 1 }, { code: 'hub-env-file', text })
     }
-    const [line] = badLines
-    if (line === undefined || findings.errors.some(({ at }) => at.file === path)) continue
-    const text = 'this line is not valid UTF-8 text, so python-dotenv would reject the whole file'
-    const hint = saveAsUtf8(relative(draft.hub.folder, path), isMixed)
-    findings.warningAt({ file: path, line, column: 1 }, { code: 'hub-not-text', text, hint })
   }
 }
 

@@ -322,19 +322,19 @@ const WRONG: readonly Case[] = [
   [
     'a line of an env file that is not UTF-8 and that a reference needs',
     connection('login: { env: A }').replace('projects:', 'env_files: [.env]\nprojects:'),
-    `error hub-not-text at ${AT}.connections.a.login`,
+    'error hub-not-text at env_files[0]',
     { files: { '/hub/.env': Buffer.from('A=\xfc', 'latin1') } },
   ],
   [
     'a line of an env file that is not UTF-8 and that no reference needs',
     hub(`${HEAD}env_files: [.env]`),
-    'warning hub-not-text at ',
+    'error hub-not-text at env_files[0]',
     { files: { '/hub/.env': Buffer.from('# \xfc', 'latin1') } },
   ],
   [
     'an env file in UTF-16 without a byte order mark',
     hub(`${HEAD}env_files: [.env]`),
-    'warning hub-not-text at ',
+    'error hub-not-text at env_files[0]',
     { files: { '/hub/.env': Buffer.from('A=1', 'utf16le') } },
   ],
   [

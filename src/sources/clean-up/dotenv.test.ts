@@ -146,15 +146,8 @@ describe('removing names from a .env file', () => {
     )
   })
 
-  it('preserves non-UTF-8 lines byte for byte', () => {
-    const before = Buffer.from('A=1\nX=\xff\xfe\nB=ü\nC=3', 'latin1')
-    const utf8 = Buffer.concat([Buffer.from('A=ü\nX='), Buffer.from([0xff, 0xfe]), Buffer.from('\nB=ü\nC=ä')])
-    for (const bytes of [before, utf8]) {
-      const decoded = bytes === utf8 ? 'A=ü\n\nB=ü\nC=ä' : 'A=1\n\n\nC=3'
-      const { edits } = editDotenv(decoded, [target('B'), target('C')], 'remove')
-      const after = withHunks(bytes, hunksOf(fileOf(bytes), edits))
-      const end = bytes.indexOf(bytes === utf8 ? '\nB=' : '\nC=') + 1
-      expect(after.equals(bytes.subarray(0, end))).toBe(true)
-    }
+  it('does not edit a file that is not valid UTF-8', () => {
+    const { edits } = editDotenv('A=1\n', [target('A')], 'remove')
+    expect(() => hunksOf(fileOf(Buffer.from('A=1\n# \xfc', 'latin1')), edits)).toThrow('.env:2 is not valid UTF-8 text')
   })
 })

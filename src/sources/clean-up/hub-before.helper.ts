@@ -111,7 +111,7 @@ export function readTexts(files: ReadonlyMap<string, TextFile>): Reading[] {
 }
 
 function readDotenv(file: TextFile): FoundEntry[] {
-  const { values } = parseDotenv(decodeText(file).text, { get: () => undefined })
+  const { values } = parseDotenv(decodeText(file), { get: () => undefined })
   return [...values].map(([name, { value, line }]) =>
     textFound('env-file', file, { name, line, lastLine: line }, value.reveal()),
   )
@@ -119,7 +119,7 @@ function readDotenv(file: TextFile): FoundEntry[] {
 
 /** Finds every `NAME: value` and `- NAME=value` whose name begins with a capital letter. */
 function readYaml(file: TextFile): FoundEntry[] {
-  const { text } = decodeText(file)
+  const text = decodeText(file)
   const document = parseDocument(text, { merge: true })
   const lineOf = (at = 0): number => text.slice(0, at).split('\n').length
   const all: FoundEntry[] = []

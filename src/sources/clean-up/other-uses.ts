@@ -5,7 +5,7 @@
 import type { CodeFile } from '../dags/index.ts'
 import type { Part } from '../read/found.ts'
 import { usesKey } from '../read/helm/key-users.ts'
-import { decodeText, type TextFile } from '../read/text-files.ts'
+import { decodeLossy, type TextFile } from '../read/text-files.ts'
 import { withoutComments } from './reading-code.ts'
 
 const NAME = String.raw`AIRFLOW_(?:CONN|VAR)_\w+`
@@ -32,7 +32,7 @@ export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof N
   return new Map(
     files.flatMap((file) => {
       if (!/\.(?:ya?ml|json)$/i.test(file.path)) return []
-      const text = withoutComments(file.path, decodeText(file).text)
+      const text = withoutComments(file.path, decodeLossy(file))
       if (/^services:/m.test(text) !== (kind === 'compose')) return []
       const names = text.replaceAll(noUse, '').match(new RegExp(String.raw`\b${NAME}`, 'g')) ?? []
       return names.map((name) => [name, file.shown] as const)

@@ -1,6 +1,6 @@
 /**
  * Translates edits of a file's decoded text into edits of its bytes. Everything outside the edits is preserved byte for
- * byte, including a byte order mark and lines that are not valid UTF-8. Pure.
+ * byte, including a byte order mark. Pure.
  *
  * Bytes are handled as `latin1` strings, in which each character is one byte.
  */
@@ -136,29 +136,9 @@ function lineEnd(bytes: string, start: number, end: number): number {
 
 /** Returns a function that converts an offset in the decoded text to a byte offset. */
 function byteOffsets(file: TextFile): (at: number) => number {
-  const { text, badLines } = decodeText(file)
-  const bad = new Set(badLines)
-  const textLines = linesOf(text)
-  const byteLines = linesOf(file.bytes.toString('latin1'))
-  const starts: number[] = []
-  const byteStarts: number[] = []
-  let start = 0
-  let byteStart = 0
-  for (const [index, bytes] of byteLines.entries()) {
-    const line = textLines[index] ?? ''
-    starts.push(start)
-    // Skip a leading byte order mark. Decoding drops the mark, so its size is the difference between the raw line and
-    // the decoded line.
-    byteStarts.push(byteStart + (bad.has(index + 1) ? 0 : bytes.length - Buffer.byteLength(line)))
-    start += line.length
-    byteStart += bytes.length
-  }
-  return (at) => {
-    const index = lastAtMost(starts, at)
-    const from = starts[index] ?? 0
-    if (index === starts.length - 1 && at >= text.length) return file.bytes.length
-    return (byteStarts[index] ?? 0) + Buffer.byteLength(text.slice(from, at))
-  }
+  const text = decodeText(file)
+  const mark = file.bytes.length - Buffer.byteLength(text)
+  return (at) => mark + Buffer.byteLength(text.slice(0, at))
 }
 
 export function lastAtMost(sorted: readonly number[], value: number): number {

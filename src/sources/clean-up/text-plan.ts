@@ -7,7 +7,7 @@
  * change anything else, no file is edited.
  */
 import type { FoundEntry, Part, Reading } from '../read/found.ts'
-import { decodeText, type TextFile } from '../read/text-files.ts'
+import { decodeLossy, decodeText, type TextFile } from '../read/text-files.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { editCompose, lineCounter, type PlacedTarget } from './compose-edit.ts'
 import { redactedDiff } from './diff.ts'
@@ -204,7 +204,7 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
   for (const file of files.values()) {
     const targets = inFile(file.path, 'compose')
     if (targets.length === 0) continue
-    plan(file, editCompose(decodeText(file).text, distinct(targets), mode, !/\.json$/i.test(file.path)))
+    plan(file, editCompose(decodeText(file), distinct(targets), mode, !/\.json$/i.test(file.path)))
   }
   const inValues = goals.filter(({ editor }) => editor === 'values')
   if (inValues.length > 0) {
@@ -220,7 +220,7 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
   const others = [...readers.filter((one) => !files.has(one.path)), ...composed]
   const needed = new Map(
     others.flatMap((file) =>
-      [...mentions([withoutComments(file.path, decodeText(file).text)]), ...takenBy(file)].map((name) => [
+      [...mentions([withoutComments(file.path, decodeLossy(file))]), ...takenBy(file)].map((name) => [
         name,
         file.shown,
       ]),
@@ -228,13 +228,13 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
   )
   for (const file of files.values()) {
     const targets = inFile(file.path, 'dotenv')
-    if (targets.length > 0) plan(file, editDotenv(decodeText(file).text, distinct(targets), mode, needed))
+    if (targets.length > 0) plan(file, editDotenv(decodeText(file), distinct(targets), mode, needed))
   }
   return planned
 }
 
 function takenBy(file: TextFile): readonly string[] {
-  return isTree(file.path) ? passthroughNames(decodeText(file).text) : []
+  return isTree(file.path) ? passthroughNames(decodeLossy(file)) : []
 }
 
 /**
@@ -272,7 +272,7 @@ function fileEdit(file: TextFile, { result, hunks, after }: Planned, setters: Re
     after: sensitive(after.bytes),
     hunks: sensitive(hunks),
     names: [...new Set(edits.map(({ name }) => name))],
-    diff: redactedDiff(file.shown, decodeText(file).text, edits),
+    diff: redactedDiff(file.shown, decodeText(file), edits),
     notes: isTree(file.path) ? [...notes, ...sourcesLeft(values, setters)] : notes,
   }
 }
@@ -285,7 +285,7 @@ function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts):
     now
       .filter((file) => !isTree(file.path))
       .flatMap((file) =>
-        statementsOf(decodeText(file).text).flatMap(({ name, isSet }): [string, TextFile][] =>
+        statementsOf(decodeLossy(file)).flatMap(({ name, isSet }): [string, TextFile][] =>
           isSet ? [[name, file]] : [],
         ),
       ),
@@ -323,7 +323,7 @@ function copiesOf(planned: PlannedFiles, { leaving = [] }: FinishTexts): ManualS
     .flatMap(({ result }) => [...result.values])
     .filter(([, value]) => ![...mentions([value.reveal()])].some((name) => leaving.includes(name)))
   return [...planned.values()].flatMap(({ after }) => {
-    const { text } = decodeText(after)
+    const text = decodeText(after)
     const lineOf = lineCounter(text)
     return values.flatMap(([name, value]): ManualStep[] => {
       const at = positionOf(text, value)

@@ -36,7 +36,7 @@ export function editValues(
     const results = new Map(own.map((file) => [file, editFile(file, toRemove, mode)]))
     const after = files.map((file) => {
       const edits = results.get(file)?.edits ?? []
-      return { ...file, bytes: Buffer.from(edited(decodeText(file).text, edits)) }
+      return { ...file, bytes: Buffer.from(edited(decodeText(file), edits)) }
     })
     for (const target of toRemove) {
       const text = obstacleOf(target, results, after)
@@ -71,7 +71,7 @@ function editFile(file: TextFile, toRemove: readonly ValuesTarget[], mode: TextM
   const targets = toRemove.flatMap(({ parts, path }) =>
     parts.flatMap((part): PlacedTarget[] => (part.file === file.path ? [{ ...part, path }] : [])),
   )
-  const { text, headers, inBlock } = unfolded(documentsWith(decodeText(file).text, targets), targets)
+  const { text, headers, inBlock } = unfolded(documentsWith(decodeText(file), targets), targets)
   const result = editCompose(text, targets, mode, !/\.json$/i.test(file.path))
   const lineOf = lineCounter(text)
   // Drop the edits that would write `{}` or `[]` into an emptied block string (`|`). Unlike a mapping or list, a string

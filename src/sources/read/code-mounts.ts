@@ -6,7 +6,7 @@ import { posix, resolve } from 'node:path'
 import type { CodeMount } from '../dags/facts.ts'
 import { buildSteps, copiesIn } from './build-steps.ts'
 import type { Container } from './compose/containers.ts'
-import { decodeText } from './text-files.ts'
+import { decodeLossy } from './text-files.ts'
 
 /** `pathOf` converts an absolute path on the host to the form that the paths of the code have. */
 export function codeMountsOf(containers: readonly Container[], pathOf: (file: string) => string): CodeMount[] {
@@ -18,9 +18,7 @@ export function codeMountsOf(containers: readonly Container[], pathOf: (file: st
 }
 
 function mountsOf({ mounts, dockerfile, build, args, environment }: Container): CodeMount[] {
-  const steps = buildSteps(dockerfile === undefined ? '' : decodeText(dockerfile).text, (name) =>
-    args.get(name)?.reveal(),
-  )
+  const steps = buildSteps(dockerfile === undefined ? '' : decodeLossy(dockerfile), (name) => args.get(name)?.reveal())
   const copies = copiesIn(steps).flatMap(({ sources, target }) =>
     sources.map((source) => ({
       source: resolve(build?.context ?? '', `./${source}`),

@@ -7,7 +7,7 @@
  * numbering.
  */
 import { supportedRelease } from '../../airflow/index.ts'
-import { decodeText, type TextFile } from './text-files.ts'
+import { decodeLossy, type TextFile } from './text-files.ts'
 import type { DetectedVersion } from './found.ts'
 
 const OFFICIAL = /(?:^|\/)(?:apache\/airflow|bitnami\w*\/airflow(?:-\w+)?|astronomer\/ap-airflow)$/
@@ -52,8 +52,8 @@ export function pinnedVersions(text: string, where: string): DetectedVersion[] {
 
 /** Returns the versions pinned in a requirements or constraints file. */
 export function requiredVersions(file: TextFile): DetectedVersion[] {
-  return decodeText(file)
-    .text.split(/\r?\n/)
+  return decodeLossy(file)
+    .split(/\r?\n/)
     .flatMap((line, index) => pinnedVersions(line.replace(/(?:^|\s)#.*$/, ''), `${file.shown}:${index + 1}`))
 }
 

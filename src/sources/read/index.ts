@@ -44,6 +44,6 @@ export { CLASSES, ENV_SECRET, type ImportedEntry, type NameClass, type Selection
 export type { SpellingRules } from './selection.ts'
 export { sopsFileOf } from './sops.ts'
 export { readVaultSource, type VaultReading } from './vault/index.ts'
-export { decodeText, type TextFile, type TextFiles } from './text-files.ts'
+export { decodeLossy, decodeText, type TextFile, type TextFiles } from './text-files.ts'
 export { isSelected } from './candidate.ts'
 export { type FileKind, fileKindOf, isGeneratedComposeFile } from './file-kind.ts'

@@ -17,6 +17,10 @@ function refusal(name: string, text: string | Buffer): string {
 }
 
 describe('parseProjectMap', () => {
+  it('refuses a file that is not valid UTF-8', () => {
+    expect(() => parsed('map.csv', Buffer.from('a,b\n\xff', 'latin1'))).toThrow('map.csv:2 is not valid UTF-8 text')
+  })
+
   it('reads YAML', () => {
     const text = '# ours\ntrading_*: trading\n"variable:x": research  # theirs\n007: "1e3"\n'
     expect(parsed('map.yaml', text)).toEqual(['trading_* trading', 'variable:x research', '007 1e3'])
@@ -95,7 +99,6 @@ describe('parseProjectMap', () => {
     ],
     ['map.csv', ',b\n', 'map.csv:1: missing id or pattern'],
     ['map.csv', 'a,\n', 'map.csv:1: invalid project name'],
-    ['map.csv', Buffer.from([0x61, 0x2c, 0x62, 0x0a, 0xff]), 'map.csv:2: this line is not valid UTF-8'],
   ])('rejects %s %j', (name, text, message) => {
     expect(refusal(name, text)).toBe(message)
   })

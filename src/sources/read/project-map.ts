@@ -26,9 +26,7 @@ type Line = MapRow & ProjectRule
 
 /** Parses a project map file into rules. @throws {ImportError} 'import-project-map', with the line number. */
 export function parseProjectMap(file: TextFile): readonly ProjectRule[] {
-  const { text, badLines } = decodeText(file)
-  const [bad] = badLines
-  if (bad !== undefined) throw refused(file, bad, 'this line is not valid UTF-8')
+  const text = decodeText(file)
   const lines = isTable(basename(file.shown), text) ? tableLines(file, text) : yamlLines(file, text)
   const seen = new Map<string, number>()
   for (const { pattern, project, line } of lines) {

@@ -2,7 +2,7 @@
 import { isUtf16 } from '../../base/text/index.ts'
 import type { Reading, SourceKind, ValueLocation } from './found.ts'
 
-export { type DecodedText, decodeText } from '../../base/text/index.ts'
+export { decodeLossy, decodeText } from '../../base/text/index.ts'
 
 export interface TextFile {
   /** The path as the caller passed it, for display: `.env`, `../hub/docker-compose.yml`. */

@@ -118,7 +118,7 @@ function replacedByEntries({ live, early, stores, code }: Survey): Served[] {
 /** Whether the generated values had the name before this run. */
 export function isDelivered(project: Project, { early }: Survey, name: string): boolean {
   const { chartValues: file } = early.target
-  return file !== undefined && deliversVariable(decodeText(project.originalFile(file)).text, name)
+  return file !== undefined && deliversVariable(decodeText(project.originalFile(file)), name)
 }
 
 interface Key {
@@ -230,7 +230,7 @@ function removeKeys(project: Project, survey: Survey, moves: readonly Served[]):
   const kept = results.flatMap(([, result]) => result.kept)
   if (kept.length > 0) return new Map(kept.map(({ name, text }) => [name, { why: text }]))
   for (const [file, { edits }] of results) {
-    project.draft.write(file.shown, edited(decodeText(file).text, edits))
+    project.draft.write(file.shown, edited(decodeText(file), edits))
     for (const { name, path } of targets.filter((one) => one.file === file.path))
       project.noteMove(file.shown, name, path)
   }

@@ -38,17 +38,15 @@ export function processVariables(env: EnvSource): Variables {
   }
 }
 
-/** Skips empty values, as in a copied `.env.example`, and values that are not valid UTF-8. */
+/** Skips empty values, as in a copied `.env.example`. */
 export function fileVariables(file: TextFile, env: EnvSource, isForCompose = false): EnvFile {
-  const { text, badLines } = decodeText(file)
+  const text = decodeText(file)
   const complete = isForCompose
     ? [...parseEnvFile(text, (name) => env.get(name)).values].filter(([, { hasUnset }]) => !hasUnset)
     : [...parseDotenv(text, env).values].filter(([, { references }]) =>
         references.every(({ from }) => from !== 'nowhere'),
       )
-  const usable = complete.filter(
-    ([, { value, line, lastLine }]) => value.reveal() !== '' && !badLines.some((bad) => bad >= line && bad <= lastLine),
-  )
+  const usable = complete.filter(([, { value }]) => value.reveal() !== '')
   const values = new Map(usable.map(([name, { value }]) => [name, value]))
   return { where: shown(file.path), text: file, names: [...values.keys()], get: (name) => values.get(name) }
 }
@@ -79,7 +77,7 @@ export async function writeDotenv(project: Project, dryRun: boolean): Promise<st
 }
 
 export function composeVariables(project: Project): Set<string> {
-  return mentions(composeFilesOf(project).map((path) => decodeText(project.originalFile(path)).text))
+  return mentions(composeFilesOf(project).map((path) => decodeText(project.originalFile(path))))
 }
 
 /**

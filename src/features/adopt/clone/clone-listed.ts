@@ -5,7 +5,7 @@
 import { posix } from 'node:path'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
+import { decodeText } from '../../../base/text/index.ts'
 import type { Hub } from '../../../hub/index.ts'
 import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
@@ -54,7 +54,7 @@ function isLeftEmpty(project: Project, name: string): boolean {
   const passedOn = PASSED_ON.exec(project.moveRecord().get(name) ?? '')?.[1] ?? name
   const files = [project.at(project.draft.dotenv), ...project.containers().flatMap(({ envFiles }) => envFiles)]
   return [...new Set(files)].some((file) => {
-    const { values } = parseEnvTemplates(decodeLossy(project.originalFile(project.pathOf(file))))
+    const { values } = parseEnvTemplates(decodeText(project.originalFile(project.pathOf(file))))
     return [name, passedOn].some((one) => values.get(one)?.value.reveal() === '')
   })
 }
@@ -70,7 +70,7 @@ export function keyFileAt(project: Project, given: string): string | undefined {
   for (const path of namesakes.length === 1 ? [given, ...namesakes] : [given]) {
     const file = diskFilesWith(new Map()).read(project.at(path))
     if (file === undefined) continue
-    const text = decodeLossy(file)
+    const text = decodeText(file)
     if (isKeyFile(file.path, text) || isKeyFile('key.json', text)) return text
   }
   return undefined

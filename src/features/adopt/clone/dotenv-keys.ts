@@ -103,7 +103,7 @@ export function restoreKeys(
     if (formatOf(path) === 'cfg' && !old.has(project.at(path))) continue
     draft.attempt(path, () => {
       const file = old.get(project.at(path))
-      const before = new Map(file === undefined ? [] : settingsInText(path, decodeText(file).text))
+      const before = new Map(file === undefined ? [] : settingsInText(path, decodeText(file)))
       const now = new Map(settingsInText(path, draft.read(path)))
       for (const name of [...new Set([...before.keys(), ...now.keys()])].filter((one) => KEY.test(one))) {
         const [, required, command] = REQUIRED.exec(now.get(name) ?? '') ?? []

@@ -1,7 +1,7 @@
 /** The last sources of a clone's listed secrets: key files, what the services got before the adoption, and new keys. */
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { isInside } from '../../../base/system/programs.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
+import { decodeText } from '../../../base/text/index.ts'
 import { TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import type { Container, TextFile } from '../../../sources/read/index.ts'
 import { diskFilesWith } from '../../import/index.ts'
@@ -43,7 +43,7 @@ function recordedKeyFiles(project: Project, where: string, read: (path: string) 
       if (path === undefined || path.includes('$')) return undefined
       const file = read(project.at(path))
       // The record is text from git, so it must not name a file outside the project.
-      return file && isInside(project.folder, file.path) ? sensitive(decodeLossy(file)) : undefined
+      return file && isInside(project.folder, file.path) ? sensitive(decodeText(file)) : undefined
     },
   }
 }
@@ -52,7 +52,7 @@ function recordedKeyFiles(project: Project, where: string, read: (path: string) 
 function airflowVariables(project: Project, old: OldFiles, containers: readonly Container[]): Variables {
   const format = project.hasContainers ? 'cfg' : 'env'
   const files = [...old.values()].filter(({ shown }) => formatOf(shown) === format)
-  const values = new Map(files.flatMap((file) => settingsInText(file.shown, decodeLossy(file))))
+  const values = new Map(files.flatMap((file) => settingsInText(file.shown, decodeText(file))))
   for (const { environment } of containers.filter(({ isAirflow }) => isAirflow))
     for (const [name, value] of environment) values.set(name, value.reveal())
   return { recipient: TO_AIRFLOW, where: historySource(), get: (name) => secretOrPath(name, values.get(name)) }

@@ -38,7 +38,7 @@ import {
 import { fromFiles } from './from-files.ts'
 import { ImportError } from '../../../sources/read/index.ts'
 import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
+import { decodeText } from '../../../base/text/index.ts'
 import { placeholderTest } from './placeholders.ts'
 
 interface FindOptions extends OperationOptions {
@@ -152,7 +152,7 @@ export async function findValues(
 
 /** An Airflow variable may be empty on purpose, as in an export. */
 function blanksIn({ text, where }: EnvFile, wanted: readonly DeclaredEntry[]): Found[] {
-  const { values } = parseEnvTemplates(decodeLossy(text))
+  const { values } = parseEnvTemplates(decodeText(text))
   return wanted
     .filter((entry) => entry.kind === 'variable' && values.get(airflowName(entry))?.value.reveal() === '')
     .map((entry) => ({ entry: imported(entry, sensitive({ value: '' })), from: `${where}, where it is empty` }))

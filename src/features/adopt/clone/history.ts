@@ -1,6 +1,6 @@
 /** Reads the project's files as they were before the commit that added plenum.yaml. */
 import { git, type GitCommand } from '../../../base/system/git.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
+import { decodeLossy, isText } from '../../../base/text/index.ts'
 import { HUB_FILE } from '../../../core/runtime/open-hub.ts'
 import type { TextFile } from '../../../sources/read/index.ts'
 import type { Project } from '../project/project.ts'
@@ -24,7 +24,8 @@ export function filesBeforeAdoption(project: Project, change: 'M' | 'D' = 'M'): 
   return new Map(
     (changed?.toString().split('\0') ?? []).filter(Boolean).flatMap((name) => {
       const [path, bytes] = [project.at(name), run(project, 'cat-file', 'blob', `${commit}^:./${name}`)]
-      return bytes === undefined ? [] : [[path, { path, shown: name, bytes }] as const]
+      // Nobody can fix the encoding of a file in git's history, so its values count as not found.
+      return bytes === undefined || !isText({ bytes }) ? [] : [[path, { path, shown: name, bytes }] as const]
     }),
   )
 }

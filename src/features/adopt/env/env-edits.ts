@@ -175,7 +175,7 @@ export function removeMoves(project: Project, all: readonly EnvMove[]): void {
 function removeFromFile(project: Project, path: string, { name, value, option }: EnvMove): void {
   const { draft } = project
   if (formatOf(path) === 'cfg') return option === undefined ? undefined : setSetting(draft, path, name, undefined)
-  const written = parseEnvTemplates(decodeText(project.draftedFile(path)).text)
+  const written = parseEnvTemplates(decodeText(project.draftedFile(path)))
     .values.get(name)
     ?.value.reveal()
   if (written === undefined) return
@@ -195,7 +195,7 @@ function removeFromFile(project: Project, path: string, { name, value, option }:
 }
 
 function interpolatedIn(project: Project, path: string): Set<string> {
-  const { text } = decodeText(project.draftedFile(path))
+  const text = decodeText(project.draftedFile(path))
   const bare = formatOf(path) === 'compose' ? passthroughNames(text) : []
   return new Set([...mentions([withoutComments(path, text).replaceAll('$$', '')]), ...bare])
 }

@@ -24,7 +24,7 @@ export function originsOf(project: Project, envFiles: readonly string[]): Origin
   const inFiles = new Map<string, string>()
   const templates = new Map<string, string>()
   for (const path of envFiles)
-    for (const [name, { value, isLiteral }] of parseEnvTemplates(decodeText(project.draftedFile(path)).text).values) {
+    for (const [name, { value, isLiteral }] of parseEnvTemplates(decodeText(project.draftedFile(path))).values) {
       inFiles.set(name, value.reveal())
       // Unlike Compose and shells, python-dotenv expands `${NAME}` in single quotes.
       const isExpanded = isLiteral !== true || (!project.hasContainers && value.reveal().includes('${'))

@@ -5,7 +5,7 @@ import { mentions } from '../../../base/text/mentions.ts'
 import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import { instructionsOf } from '../../../sources/read/compose/dockerfile-lines.ts'
-import { decodeText } from '../../../sources/read/index.ts'
+import { decodeLossy } from '../../../sources/read/index.ts'
 import { formatOf } from '../model/settings.ts'
 import { SharedYaml } from '../model/shared-yaml.ts'
 import type { Project } from '../project/project.ts'
@@ -74,13 +74,13 @@ function interpolations(project: Project): { path: string; names: Set<string> }[
       texts.push({ path, text: [text, ...bare].join(' $') })
     })
   for (const path of project.settings.filter((one) => formatOf(one) === 'cfg'))
-    texts.push({ path, text: withoutComments(path, decodeText(project.draftedFile(path)).text) })
+    texts.push({ path, text: withoutComments(path, decodeLossy(project.draftedFile(path))) })
   for (const { dockerfile, environment } of project.containers()) {
     for (const [name, value] of environment)
       if (name.startsWith('AIRFLOW__')) texts.push({ path: "Airflow's settings", text: value.reveal() })
     if (dockerfile === undefined) continue
     // A build gets variables from an env file only if a step loads that file.
-    for (const { keyword, rest } of instructionsOf(decodeText(dockerfile).text).instructions)
+    for (const { keyword, rest } of instructionsOf(decodeLossy(dockerfile)).instructions)
       if (keyword === 'RUN' && /\.env\b/i.test(rest)) texts.push({ path: project.pathOf(dockerfile.path), text: rest })
   }
   return texts.map(({ path, text }) => ({ path, names: mentions([text]) }))

@@ -61,7 +61,7 @@ export function findRecipients(project: Project, all: readonly CodeFile[]): Reci
 }
 
 function valuesIn(project: Project, path: string): [string, Sensitive<string>][] {
-  const { values } = parseDotenv(decodeText(project.draftedFile(path)).text, project.env)
+  const { values } = parseDotenv(decodeText(project.draftedFile(path)), project.env)
   return [...values].map(([name, { value }]) => [name, value])
 }
 

@@ -7,7 +7,7 @@ import { type LookupChange, lookupChanges, readingCode, withoutComments } from '
 import type { CodeFile, Use } from '../../../sources/dags/index.ts'
 import type { DoctorFinding } from '../../doctor/index.ts'
 import { NotEditable } from '../../../hub/index.ts'
-import { decodeText } from '../../../sources/read/index.ts'
+import { decodeLossy } from '../../../sources/read/index.ts'
 import { mayBeTracked } from '../../../core/entries/env-files.ts'
 import { NO_STORES, processesOf } from '../project/processes.ts'
 import type { Project } from '../project/project.ts'
@@ -30,7 +30,7 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
   const services = project.airflow()
   const texts = [
     ...readingCode(code).map(({ text }) => text),
-    ...settings.map((path) => withoutComments(path, decodeText(project.draftedFile(path)).text)),
+    ...settings.map((path) => withoutComments(path, decodeLossy(project.draftedFile(path)))),
     ...services.flatMap(({ environment }) => [...environment.values()].map((value) => value.reveal())),
   ]
   applyFixes(draft, findings, {
@@ -43,7 +43,7 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
         ({ envFiles, mounts, dockerfile }) =>
           envFiles.includes(project.at(draft.dotenv)) &&
           (mounts.some(({ source }) => isInside(source, project.at(cfg))) ||
-            (dockerfile !== undefined && decodeText(dockerfile).text.includes('airflow.cfg'))),
+            (dockerfile !== undefined && decodeLossy(dockerfile).includes('airflow.cfg'))),
       ),
     usesHostPorts: texts.some((text) => /host\.docker\.internal|172\.17\.0\.1/.test(text)),
     settings,

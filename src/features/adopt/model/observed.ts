@@ -3,7 +3,7 @@ import { getsEnvVars } from '../../../airflow/env-vars.ts'
 import { type FingerprintKey, fingerprint, isSameJson, type Sensitive } from '../../../base/sensitive/index.ts'
 import { type Answered, type ProbedId, subjectOf } from '../../../core/probe/answer.ts'
 import { explainFailure } from '../../../core/probe/causes.ts'
-import { type Container, decodeText } from '../../../sources/read/index.ts'
+import { type Container, decodeLossy } from '../../../sources/read/index.ts'
 import { type EnvMove, isReader, type Reason } from './env-moves.ts'
 
 export interface Start {
@@ -59,7 +59,7 @@ export function pythonPathOf({ answers }: Observed, service: Container, services
 /** Another entry point may make up a key if the variable is unset. A dry run has only the files to go by. */
 export function hasOfficialEntryPoint({ answers }: Observed, service: Container): boolean {
   const { name, image = '', dockerfile, mounts, hasEntrypoint } = service
-  const built = dockerfile === undefined ? `FROM ${image}` : decodeText(dockerfile).text
+  const built = dockerfile === undefined ? `FROM ${image}` : decodeLossy(dockerfile)
   const isReplaced =
     mounts.some(({ target }) => target === '/entrypoint') || /^\s*(?:COPY|ADD)\b.*\s\/entrypoint\s*$/im.test(built)
   if (hasEntrypoint || isReplaced) return false

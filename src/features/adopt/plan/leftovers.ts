@@ -101,7 +101,7 @@ export function removeLeftovers(
     for (const { shown, after, notes, names } of files) {
       for (const entry of entries)
         for (const name of namesOf(entry)) if (names.includes(name)) project.noteMove(shown, name, pathOf(entry))
-      draft.write(shown, decodeText({ bytes: after.reveal() }).text)
+      draft.write(shown, decodeText({ bytes: after.reveal(), shown }))
       draft.remarks.push(...notes.map((text) => ({ where: shown, text })))
     }
   })

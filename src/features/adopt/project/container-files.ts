@@ -3,7 +3,7 @@ import { join, posix, relative } from 'node:path'
 import { isInside } from '../../../base/system/programs.ts'
 import { isSampleFile } from '../../../hub/index.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
-import { buildSteps, type Container, copiesIn, decodeText } from '../../../sources/read/index.ts'
+import { buildSteps, type Container, copiesIn, decodeLossy } from '../../../sources/read/index.ts'
 import { matchesText } from '../../../sources/read/patterns.ts'
 import { projectFiles } from '../../doctor/index.ts'
 import { componentOf, diskFilesWith } from '../../import/index.ts'
@@ -15,8 +15,7 @@ import { existsSync } from 'node:fs'
 
 /** Returns a test for the project's files that are mounted in the container, or copied into its image. */
 export function filesIn(project: Project, { mounts, build, dockerfile, args }: Container): (path: string) => boolean {
-  const steps =
-    dockerfile === undefined ? [] : buildSteps(decodeText(dockerfile).text, (name) => args.get(name)?.reveal())
+  const steps = dockerfile === undefined ? [] : buildSteps(decodeLossy(dockerfile), (name) => args.get(name)?.reveal())
   const copied = copiesIn(steps).flatMap(({ sources }) =>
     sources.map((source) => join(build?.context ?? '', source.replace(/[^/]*[*?$].*/, ''))),
   )
@@ -25,8 +24,8 @@ export function filesIn(project: Project, { mounts, build, dockerfile, args }: C
   const rules =
     ignoreFile === undefined
       ? []
-      : decodeText(ignoreFile)
-          .text.split('\n')
+      : decodeLossy(ignoreFile)
+          .split('\n')
           .map((line) => line.trim())
   // Only env files matter here, and an unrecognised rule ignores nothing.
   const isIgnored = (file: string): boolean =>
@@ -41,7 +40,7 @@ export function filesIn(project: Project, { mounts, build, dockerfile, args }: C
 
 /** Returns the container's command, followed by the project's scripts and modules that the command runs. */
 export function startScripts({ name, command, dockerfile, mounts }: Container, code: readonly CodeFile[]): CodeFile[] {
-  const built = dockerfile === undefined ? '' : decodeText(dockerfile).text
+  const built = dockerfile === undefined ? '' : decodeLossy(dockerfile)
   const start = [command, ...(built.match(/^\s*(?:ENTRYPOINT|CMD)\b.*/gim) ?? [])].join('\n')
   // A script may have another name in the container, or replace the image's entry point.
   const renamed = [

@@ -49,5 +49,5 @@ export function hostConfig(project: Project): { path: string; options: Map<strin
   const path =
     variableOf(project, 'AIRFLOW_CONFIG') ?? ownConfig(project) ?? join(airflowHomeOf(project) ?? '', 'airflow.cfg')
   const cfg = diskFilesWith(new Map()).read(project.at(path))
-  return { path, options: new Map(cfg === undefined ? [] : settingsInText('airflow.cfg', decodeText(cfg).text)) }
+  return { path, options: new Map(cfg === undefined ? [] : settingsInText('airflow.cfg', decodeText(cfg))) }
 }

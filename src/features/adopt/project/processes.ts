@@ -160,9 +160,7 @@ function overridesInCluster(project: Project, { inPods }: Stores): [workload: st
  */
 export function plainEnvironment(project: Project): Environment {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()
-  const inFiles = files.flatMap((path) => [
-    ...parseDotenv(decodeText(project.draftedFile(path)).text, project.env).values,
-  ])
+  const inFiles = files.flatMap((path) => [...parseDotenv(decodeText(project.draftedFile(path)), project.env).values])
   const inShell = Object.entries(project.env.all()).filter(([name]) => /^AIRFLOW_(?:CONN|VAR)_/.test(name))
   return new Map<string, Sensitive<string>>([
     ...inFiles.map(([name, { value }]) => [name, value] as const),

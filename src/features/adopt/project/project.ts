@@ -15,7 +15,7 @@ import { NotEditable } from '../../../hub/index.ts'
 import { type Container, readContainers, type TextFile, type TextFiles } from '../../../sources/read/index.ts'
 import type { ValuesSource } from '../../../sources/read/helm/releases/declaration.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { decodeText, encodeLike } from '../../../base/text/index.ts'
+import { decodeText, encodeLike, isText } from '../../../base/text/index.ts'
 import { abridged } from '../../../base/text/plural.ts'
 import { isDevServer, projectFiles } from '../../doctor/index.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
@@ -91,7 +91,7 @@ export class Project {
     this.folder = resolve(path)
     this.deployment = deployment
     this.#interpolated = options.interpolated
-    this.airflowServices = namedServices(options.airflowService, decodeText(this.originalFile(HUB_FILE)).text)
+    this.airflowServices = namedServices(options.airflowService, decodeText(this.originalFile(HUB_FILE)))
     const inherited = processEnvOf(options)
     this.envFiles = composeEnvFiles(this.folder, deployment, inherited, this.moveRecord())
     const processEnv =
@@ -210,7 +210,7 @@ export class Project {
         : [
             ...files.paths,
             ...code.map(({ text }) => text),
-            ...this.settings.map((path) => decodeText(this.draftedFile(path)).text),
+            ...this.settings.map((path) => decodeText(this.draftedFile(path))),
             ...this.airflow().flatMap(({ environment }) => [...environment.keys()]),
           ],
     )
@@ -237,7 +237,7 @@ export class Project {
   }
 
   moveRecord(): MoveRecord {
-    return readMoveRecord(decodeText(this.originalFile(HUB_FILE)).text)
+    return readMoveRecord(decodeText(this.originalFile(HUB_FILE)))
   }
 
   /** Tells `--undo` which entry has the current value of a variable that leaves this file. */
@@ -346,8 +346,7 @@ export class Project {
     if (bytes === undefined) throw new NotEditable(`${path} cannot be read`)
     if (!isInside(realpathSync(this.folder), realpathSync(this.at(path))))
       throw new NotEditable(`${path} is outside the project`)
-    const { text, badLines } = decodeText({ bytes })
-    if (badLines.length > 0) throw new NotEditable(`line ${badLines[0]} of ${path} is not valid UTF-8`)
-    return text
+    if (!isText({ bytes })) throw new NotEditable(`${path} is not valid UTF-8`)
+    return decodeText({ bytes, shown: path })
   }
 }

@@ -1,7 +1,7 @@
 /** Asks Compose which variables it gives each service. `docker compose config` runs none of the project's code. */
 import { parseRecord } from '../../../base/json/record.ts'
 import { type Json, sensitive } from '../../../base/sensitive/index.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
+import { decodeText } from '../../../base/text/index.ts'
 import { composeFlags } from '../../../core/docker/project.ts'
 import { findDocker, runDocker, SLOW_MS } from '../../../core/docker/run.ts'
 import { withoutDelivered } from '../../../core/runtime/delivered.ts'
@@ -39,7 +39,7 @@ export async function resolveFiles(
   const cwd = project.at(deployment.home)
   const docker = findDocker(cwd, { ...withoutDelivered(env.all()), PWD: cwd }, signal)
   if ('cause' in docker) return { problem: docker.message }
-  const input = instead?.map((file) => decodeLossy(file).replace(/^(?:\s*#.*\n)*\s*---/, '')).join('\n---\n')
+  const input = instead?.map((file) => decodeText(file).replace(/^(?:\s*#.*\n)*\s*---/, '')).join('\n---\n')
   const flags = composeFlags({ folder: cwd, files: instead ? ['-'] : project.composeFiles(), envFiles })
   const ask = (...args: string[]) => runDocker({ ...docker, cwd, input }, ['compose', ...flags, ...args])
   const all = await ask(ALL_PROFILES, ...CONFIG)

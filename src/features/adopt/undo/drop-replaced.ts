@@ -1,7 +1,7 @@
 /** Finds the secrets that were replaced in Vault, and empties them in the files that an undo restores. */
 import type { JsonObject } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
+import { decodeText } from '../../../base/text/index.ts'
 import { type Entry, versionOf } from '../../../core/entries/entry.ts'
 import { flattenData, type Hub } from '../../../hub/index.ts'
 import { airflowName } from '../clone/model/given-values.ts'
@@ -45,7 +45,7 @@ export function dropReplaced(
     (part) => !live.some((one) => one === part || (one.includes(part) && /:\/\/|^\s*\{/.test(one))),
   )
   return draft.changed().filter((path) => {
-    const [text, today] = [draft.read(path), new Set(linesOf(decodeLossy(project.originalFile(path))))]
+    const [text, today] = [draft.read(path), new Set(linesOf(decodeText(project.originalFile(path))))]
     const returning = new Set(linesOf(files.get(path) ?? '').filter((line) => !today.has(line)))
     draft.write(path, withoutReplaced(text, returning, replaced))
     return draft.read(path) !== text

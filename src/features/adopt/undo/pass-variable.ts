@@ -6,7 +6,7 @@ import { formatOf, setSetting, settingsIn, settingsInText } from '../model/setti
 import { SharedYaml } from '../model/shared-yaml.ts'
 import { NO_STORES, processesOf } from '../project/processes.ts'
 import type { Project } from '../project/project.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
+import { decodeText } from '../../../base/text/index.ts'
 import { TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import type { EnvVar } from '../../../hub/hub.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
@@ -63,7 +63,7 @@ export function replaceSource(project: Project, name: string, { was, is }: Chang
   const taken = project.containers().flatMap(({ takes }) => takes.get(name) ?? [])
   const [source, rival] = new Set(taken.filter((one) => draft.variable(one) === was))
   // A line that is still there has other users.
-  const kept = settingsInText(draft.dotenv, decodeLossy(project.originalFile(draft.dotenv))).map(([key]) => key)
+  const kept = settingsInText(draft.dotenv, decodeText(project.originalFile(draft.dotenv))).map(([key]) => key)
   if (source !== undefined && rival === undefined && !kept.includes(source) && isPrivate(project, draft.dotenv))
     setSetting(draft, draft.dotenv, source, is)
 }

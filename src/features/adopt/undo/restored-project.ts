@@ -39,7 +39,7 @@ export function restoredProject(
         for (const one of left)
           if (file.shown !== HUB_FILE || !one.names.includes(NEW_FILE))
             blocked.push({ where: file.shown, text: one.text })
-        project.draft.write(file.shown, decodeText({ bytes: Buffer.from(text, 'latin1') }).text)
+        project.draft.write(file.shown, decodeText({ bytes: Buffer.from(text, 'latin1'), shown: file.shown }))
       })
   return { project, blocked }
 }

@@ -6,7 +6,7 @@ import { PLENUM_BACKEND, readsKwargsCommand } from '../../../airflow/settings.ts
 import { withBackend } from '../../../core/runtime/backend-choice.ts'
 import { setValue } from '../../../hub/index.ts'
 import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
-import { type Container, decodeText } from '../../../sources/read/index.ts'
+import { type Container, decodeLossy } from '../../../sources/read/index.ts'
 import { hasModule } from '../env/env-edits.ts'
 import { replacerOfPythonPath } from '../env/env-reasons.ts'
 import { backendRefusal, type NotWirable } from '../model/step.ts'
@@ -72,7 +72,7 @@ export function withUnknownPythonPath(project: Project, { observed }: Survey): C
 /** These base images set none. */
 function showsPythonPath({ environment, dockerfile, image = '' }: Container): boolean {
   if (environment.has('PYTHONPATH')) return true
-  const built = dockerfile === undefined ? `FROM ${image}` : decodeText(dockerfile).text
+  const built = dockerfile === undefined ? `FROM ${image}` : decodeLossy(dockerfile)
   const base = [...built.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1)?.[1] ?? ''
   return /(?:^|\/)(?:apache\/airflow|python|debian|ubuntu)(?:[:@]|$)/.test(base) && !built.includes('PYTHONPATH')
 }

@@ -16,7 +16,7 @@ import { PLENUM_BACKEND, readsKwargsCommand, wantsPlenumBackend } from '../../..
 import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
 import { accessOf, centralReader, type HubRole, NotEditable, roleOf, shortRoleName } from '../../../hub/index.ts'
 import { COMPOSE_NAMES } from '../../../sources/read/compose/chosen-files.ts'
-import { decodeText } from '../../../sources/read/index.ts'
+import { decodeLossy } from '../../../sources/read/index.ts'
 import {
   airflowCredentialFiles,
   airflowCredentialsDir,
@@ -184,7 +184,7 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
     )
   const images = project
     .airflow()
-    .flatMap(({ image = '', dockerfile }) => [image, dockerfile ? decodeText(dockerfile).text : ''])
+    .flatMap(({ image = '', dockerfile }) => [image, dockerfile ? decodeLossy(dockerfile) : ''])
   if (images.some((text) => /^[^#]*airflow(?:\[.*\])?(?::|==|_VERSION=)1\.\d/im.test(text)))
     throw new NotWirable('Airflow 1 cannot read the entries that Plenum stores. Upgrade Airflow first', [rerunAdopt()])
   const started = project.airflow().map(({ command }, index) => command + images[2 * index + 1])

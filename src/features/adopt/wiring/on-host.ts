@@ -117,7 +117,7 @@ export function startOnHost(project: Project, survey: Surveyed, through?: string
 function loadEnvFiles(project: Project): string[] {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()
   return files.flatMap((path) => {
-    const { text } = decodeText(project.draftedFile(path))
+    const text = decodeText(project.draftedFile(path))
     if (settingsInText(path, text).length === 0) return []
     return isShellSafe(text)
       ? `set -a; . ${shellQuote(`./${path}`)}; set +a`

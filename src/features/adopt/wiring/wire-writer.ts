@@ -13,7 +13,7 @@ import type { Component } from '../../../core/workloads/workload.ts'
 import { NotEditable } from '../../../hub/index.ts'
 import { obstacleToWriting } from '../../../hub/rules/airflow-writes.ts'
 import { readingCode } from '../../../sources/clean-up/index.ts'
-import { type Container, decodeText, isGeneratedComposeFile } from '../../../sources/read/index.ts'
+import { type Container, decodeLossy, isGeneratedComposeFile } from '../../../sources/read/index.ts'
 import { composeFilesOf } from '../env/env-edits.ts'
 import { withEnvironment } from '../model/environments.ts'
 import { SharedYaml } from '../model/shared-yaml.ts'
@@ -73,7 +73,7 @@ export function wireWriter(project: Project, survey: Survey, open: OpenHub): (te
 function startedBy({ command, dockerfile }: Container, { code }: Survey): Component | undefined {
   const own = command.trim()
   const pattern = own === '' ? /^\s*(?:ENTRYPOINT|CMD)\s.*/gim : /^\s*ENTRYPOINT\s.*/gim
-  const image = dockerfile === undefined ? [] : (decodeText(dockerfile).text.match(pattern) ?? [])
+  const image = dockerfile === undefined ? [] : (decodeLossy(dockerfile).match(pattern) ?? [])
   const start = [...image, own].join(' ').replaceAll(/["',[\]\s]+/g, ' ')
   const scripts = readingCode(code).filter(({ path }) => start.includes(posix.basename(path)))
   // An entry point passes its arguments to `airflow`.

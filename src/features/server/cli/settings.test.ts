@@ -25,7 +25,7 @@ it.each([
   [
     'a legacy code page, which would corrupt the folder name',
     Buffer.from(CONFIG, 'latin1'),
-    `${file}:3: invalid UTF-8`,
+    `${file}:3 is not valid UTF-8 text`,
   ],
   ['a file that is too large', Buffer.alloc(1024 * 1024 + 1, '#'), `${file} is larger than 1 MB`],
 ])('rejects a configuration file: %s', (_, bytes, message) => {

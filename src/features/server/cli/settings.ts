@@ -85,12 +85,7 @@ function readConfigFile(path: string): ServerConfig {
     throw new CommandError('server-config', `${path} is larger than 1 MB`, {
       hint: 'check that --config points to a server configuration file',
     })
-  const { text, badLines } = decodeText({ bytes })
-  const [badLine] = badLines
-  if (badLine !== undefined)
-    throw new CommandError('server-config', `${path}:${badLine}: invalid UTF-8`, {
-      hint: 'save the file as UTF-8 so that the paths in it are read correctly',
-    })
+  const text = decodeText({ bytes, shown: path })
   const read = readServerConfig(text)
   if (read.kind === 'config') return read.config
   throw new ProblemsError(

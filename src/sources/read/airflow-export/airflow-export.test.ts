@@ -291,7 +291,7 @@ describe('connections as lines', () => {
   it('that are invalid produce findings, and the rest is read', () => {
     const bytes = Buffer.concat([
       Buffer.from('a=http://h\nno equals sign\n=http://h\nb=\nc=just text\nd=http://u:pa#ss@h/x\ne={"conn_type": \n'),
-      Buffer.from([0x66, 0x3d, 0xff, 0x0a]),
+      Buffer.from('# comment\n'),
       Buffer.from('g=http://\0h\na=http://other\nz=http://h'),
     ])
     const reading = read('c.env', bytes)
@@ -303,7 +303,6 @@ describe('connections as lines', () => {
       ['import-bad-line', 'c.env:2', undefined],
       ['import-bad-line', 'c.env:3', undefined],
       ['import-bad-line', 'c.env:4', undefined],
-      ['import-bad-line', 'c.env:8', undefined],
       ['import-bad-line', 'c.env:9', undefined],
       ['import-bad-line', 'c.env:10', 'a'],
       ['import-bad-connection', 'c.env:5', undefined],
@@ -491,11 +490,14 @@ describe('bad input', () => {
       `a: &a [1,1,1,1,1,1,1,1,1,1]\n${[...'bcdefgh'].map((one, at) => `${one}: &${one} [${Array(10).fill(`*${'abcdefg'[at]}`).join(',')}]\n`).join('')}`,
       'import-yaml-size',
     ],
-    ['invalid UTF-8', 'x.json', Buffer.from('{"a": "\xff"}', 'latin1'), 'import-not-text'],
   ])('with %s produces a finding', (_, name, text, code) => {
     const { found, findings } = read(name, text)
     expect(found).toEqual([])
     expect(findings.map((one) => one.code)).toEqual([code])
+  })
+
+  it.each(['x.json', 'x.yaml', 'x.env'])('with invalid UTF-8 is refused: %s', (name) => {
+    expect(() => read(name, Buffer.from('{"a": "\xff"}', 'latin1'))).toThrow(`${name}:1 is not valid UTF-8 text`)
   })
 
   it('with a duplicate key returns the last value and a finding', () => {

@@ -6,14 +6,10 @@
  * Findings never quote the line, because it may be a fragment of a value that was split across lines.
  */
 import type { Finding, Origin } from '../found.ts'
-import type { DecodedText, TextFile } from '../text-files.ts'
+import type { TextFile } from '../text-files.ts'
 import type { Entry } from './entry.ts'
 
-export function readEnvLines(
-  { shown, path }: TextFile,
-  { text, badLines }: DecodedText,
-  findings: Finding[],
-): readonly Entry[] {
+export function readEnvLines({ shown, path }: TextFile, text: string, findings: Finding[]): readonly Entry[] {
   const entries = new Map<string, Entry & { readonly line: number }>()
   for (const [index, written] of text.split(/\r\n|[\r\n]/).entries()) {
     const line = index + 1
@@ -21,8 +17,6 @@ export function readEnvLines(
     const problem = (id: string | undefined, message: string, hint: string): void => {
       findings.push({ severity: 'error', code: 'import-bad-line', where, id, text: message, hint })
     }
-    if (badLines.includes(line))
-      problem(undefined, 'skipped this line because it is not valid UTF-8', 'save the file as UTF-8')
     if (written.trim() === '' || /^\s*#/.test(written)) continue
     const equals = written.indexOf('=')
     const id = written.slice(0, Math.max(equals, 0)).trim()

@@ -7,7 +7,7 @@ import { jsonPlain } from '../json-text.ts'
 import { readLocatedJson } from '../located-json.ts'
 import type { YamlNode } from '../located-tree.ts'
 import { readLocatedYaml } from '../located-yaml.ts'
-import { type DecodedText, decodeText, type TextFile } from '../text-files.ts'
+import { decodeText, type TextFile } from '../text-files.ts'
 import type { Entries, Entry } from './entry.ts'
 import { readEnvLines } from './env-lines.ts'
 import { formatOf } from './format.ts'
@@ -17,14 +17,9 @@ import { plenum } from '../../../base/findings/command-line.ts'
 /** Parses a file into entries. If the file is not an export, adds findings and returns undefined. */
 export function readEntries(file: TextFile, findings: Finding[]): Entries | undefined {
   const { shown, path } = file
-  const decoded = decodeText(file)
-  const { text, badLines } = decoded
+  const text = decodeText(file)
   const format = formatOf(shown, text)
-  if (format === 'env') return envEntries(file, decoded, findings)
-  if (badLines.length > 0) {
-    findings.push(notText(`${shown}:${badLines[0]}`))
-    return undefined
-  }
+  if (format === 'env') return envEntries(file, text, findings)
   const tree = treeOf(shown, text, format, findings)
   if (tree === undefined) return undefined
   if (tree.node.kind !== 'map') {
@@ -38,9 +33,9 @@ export function readEntries(file: TextFile, findings: Finding[]): Entries | unde
   return { format: tree.format, plain: tree.format === 'json' ? jsonPlain : pythonPlain, entries }
 }
 
-function envEntries(file: TextFile, decoded: DecodedText, findings: Finding[]): Entries | undefined {
+function envEntries(file: TextFile, text: string, findings: Finding[]): Entries | undefined {
   const own: Finding[] = []
-  const entries = readEnvLines(file, decoded, own)
+  const entries = readEnvLines(file, text, own)
   if (entries.some(({ id }) => /^(?:export\s+)?AIRFLOW_(?:_|CONN_|VAR_)/.test(id))) {
     const message = 'the file is not an Airflow export: it contains environment variables'
     findings.push(notAnExport(file.shown, message, `use ${plenum('import env-file')} instead`))
@@ -96,9 +91,4 @@ const SHAPE = 'pass a file created by `airflow connections export` or `airflow v
 
 function notAnExport(shown: string, text: string, hint: string = SHAPE): Finding {
   return { severity: 'error', code: 'import-export-shape', where: shown, id: undefined, text, hint }
-}
-
-function notText(where: string): Finding {
-  const text = 'skipped the file because this line is not valid UTF-8'
-  return { severity: 'error', code: 'import-not-text', where, id: undefined, text, hint: 'save the file as UTF-8' }
 }

@@ -274,22 +274,9 @@ describe('airflow_settings.yaml', () => {
     expect(read(text).findings.map((finding) => finding.code)).toEqual([code])
   })
 
-  it('skips an entry with a line that is not valid UTF-8', () => {
-    const bytes = Buffer.concat([
-      Buffer.from('airflow:\n  variables:\n    - variable_name: a\n      variable_value: '),
-      Buffer.from([0xff, 0xfe]),
-      Buffer.from('\n    - variable_name: b\n      variable_value: x\n    - variable_name: '),
-      Buffer.from([0xff]),
-      Buffer.from('\n      variable_value: x\n'),
-    ])
-    const reading = read(bytes)
-    expect(reading.found.map(({ id }) => id)).toEqual(['b'])
-    expect(codes(reading)).toEqual([
-      ['error', 'import-not-text', 'airflow_settings.yaml:4', undefined],
-      ['error', 'import-not-text', 'airflow_settings.yaml:7', undefined],
-      ['error', 'import-not-text', 'airflow_settings.yaml:3:5', 'a'],
-      ['error', 'import-not-text', 'airflow_settings.yaml:7:5', undefined],
-    ])
+  it('is refused if it is not valid UTF-8', () => {
+    const bytes = Buffer.from('airflow:\n  variables:\n    - variable_name: \xff', 'latin1')
+    expect(() => read(bytes)).toThrow('airflow_settings.yaml:3 is not valid UTF-8 text')
   })
 
   it('round-trips every value that the yaml library writes', async () => {

@@ -8,9 +8,9 @@
 import type { Finding, FoundEntry, Reading } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
 import { type FileContent, readEach, type TextFile } from '../text-files.ts'
-import { brokenFinding, isBroken, formatYamlLocation, readYamlFile, type YamlFile } from '../yaml-file.ts'
+import { formatYamlLocation, readYamlFile, type YamlFile } from '../yaml-file.ts'
 import { readConnection } from './connection.ts'
-import { type Entry, fieldOf, fieldText, isFilled } from './entry.ts'
+import { type Entry, fieldOf, isFilled } from './entry.ts'
 import { readVariable } from './variable.ts'
 import { plural } from '../../../base/text/plural.ts'
 
@@ -73,10 +73,6 @@ function readList(file: YamlFile, airflow: YamlMap, { name, id, read }: List, fi
       continue
     }
     const entry = { file, span, fields: node }
-    if (isBroken(file, span)) {
-      findings.push(brokenFinding(entry, fieldText(entry, id)?.text))
-      continue
-    }
     const one = read(entry, findings)
     if (one !== undefined) found.set(one.id, withEarlier(one, found.get(one.id)))
   }

@@ -4,7 +4,7 @@
  */
 import type { Finding } from '../found.ts'
 import type { YamlNode } from '../located-tree.ts'
-import { decodeText } from '../text-files.ts'
+import { decodeLossy } from '../text-files.ts'
 import type { Command } from './service.ts'
 
 const ADDS =
@@ -13,8 +13,8 @@ const ADDS =
 export function commandFindings(service: string, { node, spot }: Command): readonly Finding[] {
   if (!ADDS.test(textOf(node))) return []
   const { file, line, lastLine } = spot
-  const written = decodeText(file)
-    .text.split('\n')
+  const written = decodeLossy(file)
+    .split('\n')
     .slice(line - 1, lastLine)
   const lines = written.flatMap((text, index) => (ADDS.test(text) ? [line + index] : []))
   return (lines.length === 0 ? [line] : lines).map((at) => ({

@@ -276,21 +276,12 @@ describe('env files', () => {
     expect(values(reading)).toEqual({ A: '1' })
   })
 
-  it('are read except for lines that are not valid UTF-8', () => {
-    const bytes = Buffer.concat([
-      Buffer.from('A=1\nB='),
-      Buffer.from([0xff]),
-      Buffer.from('\nC="x\n'),
-      Buffer.from([0xff]),
-      Buffer.from('"\nD=4\n'),
-    ])
-    const reading = read({ 'c.yml': 'services: {a: {env_file: x.env}}', 'x.env': bytes })
-    expect(values(reading)).toEqual({ A: '1', D: '4' })
-    expect(codes(reading)).toEqual([
-      'error import-not-text x.env:2',
-      'error import-not-text x.env:4',
-      'error import-bad-line x.env:3',
-    ])
+  it('are refused if they are not valid UTF-8, like the compose file itself', () => {
+    const bytes = Buffer.from('A=1\nB=\xff', 'latin1')
+    expect(() => read({ 'c.yml': bytes })).toThrow('c.yml:2 is not valid UTF-8 text')
+    expect(() => read({ 'c.yml': 'services: {a: {env_file: x.env}}', 'x.env': bytes })).toThrow(
+      'x.env:2 is not valid UTF-8 text',
+    )
   })
 })
 
@@ -561,7 +552,6 @@ describe('malformed and unusual files', () => {
     ['an alias bomb', bomb, 'import-yaml-size'],
     ['excessive nesting', `a: ${'['.repeat(5000)}`, 'import-yaml-size'],
     ['a duplicate key', 'services: {}\nservices: {}\n', 'import-duplicate-key'],
-    ['binary data', Buffer.from([0x61, 0x3a, 0xff]), 'import-not-text'],
   ])('%s', (_, text, code) => {
     const reading = read({ 'c.yml': text, 'd.yml': 'services: {a: {environment: {A: 1}}}' }, {}, ['c.yml', 'd.yml'])
     expect(reading.findings.map((finding) => finding.code)).toEqual([code])

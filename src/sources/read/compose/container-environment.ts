@@ -7,10 +7,10 @@
 import type { Finding } from '../found.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
 import { NO_TRACE, type TraceOf } from '../variable-trace.ts'
-import { type EnvFileContent, parseEnvFile } from './env-file.ts'
+import { parseEnvFile } from './env-file.ts'
 import type { Lookup } from './interpolation.ts'
 import { parseRawEnvFile } from './raw-env-file.ts'
-import { lineFinding, NOT_TEXT, QUOTE_DOLLAR_HINT, type Scope } from './scope.ts'
+import { lineFinding, QUOTE_DOLLAR_HINT, type Scope } from './scope.ts'
 import type { EnvFileUse, Service } from './service.ts'
 import { mergeLayers, type Layer, NO_LAYER, type Setting, settingsOf, whereIs } from './setting.ts'
 import { isPlenumEnvFile } from '../file-kind.ts'
@@ -60,7 +60,7 @@ function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Sco
 
 function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): Layer {
   const { lookup, traceOf, budget } = scope
-  const { text, badLines } = decodeText(file)
+  const text = decodeText(file)
   const before: Lookup = (name) => {
     const setting = below.settings.get(name)
     return setting === undefined || setting === 'gone' || setting.written.kind !== 'text'
@@ -68,25 +68,14 @@ function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): La
       : setting.written.value.reveal()
   }
   const content = isRaw ? parseRawEnvFile(text, lookup, traceOf) : parseEnvFile(text, lookup, before, traceOf, budget)
-  scope.findings.push(...problemsOf(file, content, badLines))
-  const settings = [...content.values]
-    .filter(([, { line, lastLine }]) => !badLines.some((bad) => bad >= line && bad <= lastLine))
-    .map(([name, { value, line, lastLine, hasUnset, trace }]): [string, Setting] => {
-      const unset = hasUnset ? QUOTE_DOLLAR_HINT : undefined
-      const written = { kind: 'text', value, used: [], unset, note: undefined, trace } as const
-      const spot = { file, line, column: 1, lastLine }
-      return [name, { name, written, spot, whereOf: scope.whereOf, hides: [] }]
-    })
+  scope.findings.push(
+    ...content.problems.map(({ line, name, text: why }) => lineFinding('error', file, line, name, why)),
+  )
+  const settings = [...content.values].map(([name, { value, line, lastLine, hasUnset, trace }]): [string, Setting] => {
+    const unset = hasUnset ? QUOTE_DOLLAR_HINT : undefined
+    const written = { kind: 'text', value, used: [], unset, note: undefined, trace } as const
+    const spot = { file, line, column: 1, lastLine }
+    return [name, { name, written, spot, whereOf: scope.whereOf, hides: [] }]
+  })
   return { ...NO_LAYER, settings: new Map(settings) }
-}
-
-function problemsOf(file: TextFile, { problems, values }: EnvFileContent, badLines: readonly number[]): Finding[] {
-  const nameAt = (line: number): string | undefined =>
-    [...values].find(([, value]) => line >= value.line && line <= value.lastLine)?.[0]
-  return [
-    ...badLines.map((line) => lineFinding('error', file, line, nameAt(line), NOT_TEXT)),
-    ...problems
-      .filter(({ line }) => !badLines.includes(line))
-      .map(({ line, name, text }) => lineFinding('error', file, line, name, text)),
-  ]
 }

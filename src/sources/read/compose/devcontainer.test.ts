@@ -59,12 +59,11 @@ describe('devcontainer.json', () => {
     expect(JSON.stringify(findings)).not.toContain('planted')
   })
 
-  it.each<[string | Buffer, string]>([
+  it.each<[string, string]>([
     ['{"containerEnv": ', 'import-json'],
     ['', 'import-json'],
     ['['.repeat(1000), 'import-json'],
     ['{"containerEnv": {"A": "1", "A": "1"}}', 'import-duplicate-key'],
-    [Buffer.from([0x7b, 0xff]), 'import-not-text'],
   ])('produces a finding for %j', (text, code) => {
     expect(read(text).findings.map((finding) => finding.code)).toEqual([code])
   })

@@ -11,15 +11,12 @@ import { readLocatedJson } from '../located-json.ts'
 import type { YamlItem, YamlNode } from '../located-tree.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
 import { mergeTraces, type Trace } from '../variable-trace.ts'
-import { notText } from './documents.ts'
 import { withoutComments } from './json-comments.ts'
 import { plainText, type Setting, type SettingGroups, type ComposeLocation, whereIs } from './setting.ts'
 
 export function devcontainerSettings(file: TextFile, env: EnvSource): SettingGroups {
   const findings: Finding[] = []
-  const { text, badLines } = decodeText(file)
-  const [bad] = badLines
-  if (bad !== undefined) return { groups: [], findings: [notText(file, bad)] }
+  const text = decodeText(file)
   const root = readLocatedJson({ shown: file.shown, text: withoutComments(text), findings })
   const groups = [
     { name: 'containerEnv', node: entry(root, 'containerEnv') },

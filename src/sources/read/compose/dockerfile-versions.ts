@@ -8,7 +8,7 @@
 import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { imageVersion, pinnedVersions, requiredVersions } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'
-import { decodeText, type TextFile, type TextFiles } from '../text-files.ts'
+import { decodeLossy, type TextFile, type TextFiles } from '../text-files.ts'
 import { instructionsOf } from './dockerfile-lines.ts'
 import { dockerWord, dockerWords } from './dockerfile-words.ts'
 import { interpolate, type Lookup } from './interpolation.ts'
@@ -22,7 +22,7 @@ export interface BuildOptions {
 }
 
 export function dockerfileVersions(file: TextFile, { context, args, files }: BuildOptions): DetectedVersion[] {
-  const { escape, instructions } = instructionsOf(decodeText(file).text)
+  const { escape, instructions } = instructionsOf(decodeLossy(file))
   const variables = new Map<string, string>()
   const budget = new ExpansionBudget()
   return instructions.flatMap(({ keyword, rest, line }): DetectedVersion[] => {

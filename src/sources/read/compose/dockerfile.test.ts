@@ -91,10 +91,9 @@ describe('a Dockerfile', () => {
     expect(values('ENV PATH=/opt/bin:$PATH\nENV A=1')).toEqual({ A: '1' })
   })
 
-  it('is not read if it is binary', () => {
-    const { found, findings } = read(Buffer.from([...Buffer.from('ENV A=1\n'), 0xff]))
-    expect(found).toEqual([])
-    expect(findings.map(({ code, where }) => `${code} ${where}`)).toEqual(['import-not-text Dockerfile:2'])
+  it('is refused if it is not valid UTF-8', () => {
+    const bytes = Buffer.from('ENV A=1\n\xff', 'latin1')
+    expect(() => read(bytes)).toThrow('Dockerfile:2 is not valid UTF-8 text')
   })
 
   it('round-trips every quoted value, and never throws', async () => {

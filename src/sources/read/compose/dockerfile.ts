@@ -9,7 +9,6 @@ import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import type { Finding } from '../found.ts'
 import { encodingErrorOf } from '../encoding-errors.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
-import { notText } from './documents.ts'
 import { type Instruction, instructionsOf } from './dockerfile-lines.ts'
 import { dockerWord, dockerWords } from './dockerfile-words.ts'
 import { plainText, type Setting, type SettingGroups } from './setting.ts'
@@ -23,9 +22,7 @@ interface Stage {
 
 /** Returns the settings of a Dockerfile, with one group for each build stage, in build order. */
 export function dockerSettings(file: TextFile): SettingGroups {
-  const { text, badLines } = decodeText(file)
-  const [bad] = badLines
-  if (bad !== undefined) return { groups: [], findings: [notText(file, bad)] }
+  const text = decodeText(file)
   const wrong = encodingErrorOf(file.shown, text)
   if (wrong !== undefined) return { groups: [], findings: [wrong] }
   const { escape, instructions } = instructionsOf(text)

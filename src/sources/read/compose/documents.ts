@@ -1,7 +1,7 @@
 /**
  * Parses a compose file into its YAML documents, each of which must be a mapping.
  *
- * Invariant: a file that is not valid UTF-8 or YAML is skipped entirely and reported as a finding. Docker compose
+ * Invariant: a file that is not valid YAML is skipped entirely and reported as a finding. Docker compose
  * rejects such a file too.
  */
 import type { Finding } from '../found.ts'
@@ -11,12 +11,7 @@ import { decodeText, type TextFile } from '../text-files.ts'
 import { shapeFinding } from './scope.ts'
 
 export function documentsOf(file: TextFile, findings: Finding[]): readonly YamlMap[] {
-  const { text, badLines } = decodeText(file)
-  const [bad] = badLines
-  if (bad !== undefined) {
-    findings.push(notText(file, bad))
-    return []
-  }
+  const text = decodeText(file)
   const before = findings.length
   const documents = readLocatedYaml({ shown: file.shown, text, findings, hasNamesAlone: true }).filter(
     (node) => !isEmpty(node),
@@ -40,13 +35,6 @@ export function documentsOf(file: TextFile, findings: Finding[]): readonly YamlM
     findings.push(shapeFinding(start, undefined, 'not a valid compose file: the top level must be a mapping'))
     return []
   })
-}
-
-/** Returns the finding for a file that is skipped because it is not valid UTF-8. */
-export function notText({ shown }: TextFile, line: number): Finding {
-  const text = 'this line is not valid UTF-8, so the whole file was skipped'
-  const where = `${shown}:${line}`
-  return { severity: 'error', code: 'import-not-text', where, id: undefined, text, hint: 'save the file as UTF-8' }
 }
 
 export function isEmpty(node: YamlNode): boolean {

@@ -9,6 +9,7 @@ import { storedVariable } from '../../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, FoundEntry, Note, Problem } from '../found.ts'
 import type { YamlItem, YamlMap } from '../located-tree.ts'
+import { isText } from '../../../base/text/index.ts'
 import { decodeText } from '../text-files.ts'
 import { emptyVariableFinding, NO_TRACE, passedThrough, type Trace, withTrace } from '../variable-trace.ts'
 import { interpolated, type Scope, SET_VARIABLE_HINT, shapeFinding, shapeRefused } from './scope.ts'
@@ -128,8 +129,9 @@ function textOf({ fields }: Resource, key: (typeof FIELDS)[number]): string | un
 function fileEntry(resource: Resource, path: string, files: Scope['files']): ResourceResult {
   const file = files.read(path, resource.fields.get('file')?.folder)
   if (file === undefined) return problem(resource, 'unreadable')
-  const { text, badLines } = decodeText(file)
-  if (badLines.length > 0) return problem(resource, 'bytes')
+  // A secret may be any binary file, such as a keytab.
+  if (!isText(file)) return problem(resource, 'bytes')
+  const text = decodeText(file)
   const note = 'the secret file ends with a newline, which compose passes on as part of the secret'
   const notes: Note[] = text.endsWith('\n') ? [{ kind: 'dialect', text: note }] : []
   return object(resource, sensitive(text), notes, file.path)

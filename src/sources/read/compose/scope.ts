@@ -88,16 +88,14 @@ export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope
   const traceOf: TraceOf = (name) =>
     outer.lookup(name) === undefined ? (values.get(name)?.trace ?? NO_TRACE) : outer.traceOf(name)
   for (const file of envFiles) {
-    const { text, badLines } = decodeText(file)
+    const text = decodeText(file)
     const content = parseEnvFile(text, outer.lookup, inFiles, traceOf, outer.budget)
-    for (const [name, { value, line, lastLine, trace }] of content.values) {
-      if (!badLines.some((bad) => bad >= line && bad <= lastLine))
-        values.set(name, { value, where: `${file.shown}:${line}`, trace })
+    for (const [name, { value, line, trace }] of content.values) {
+      values.set(name, { value, where: `${file.shown}:${line}`, trace })
     }
     outer.findings.push(
       ...content.problems.map(({ line, name, text: message }) => lineFinding('warning', file, line, name, message)),
       ...[...content.values].flatMap(([name, { hasUnset, line }]) => (hasUnset ? unsetFinding(file, line, name) : [])),
-      ...badLines.map((line) => lineFinding('warning', file, line, undefined, NOT_TEXT)),
     )
   }
   return {
@@ -120,8 +118,6 @@ function unsetFinding({ shown }: TextFile, line: number, id: string): Finding {
   }
 }
 
-export const NOT_TEXT = 'line skipped: not valid UTF-8'
-
 export function lineFinding(
   severity: Finding['severity'],
   { shown }: TextFile,
@@ -131,9 +127,6 @@ export function lineFinding(
 ): Finding {
   const where = `${shown}:${line}`
   if (text === EXPANSION_TOO_LARGE) return tooLargeFinding(where)
-  if (text === NOT_TEXT) {
-    return { severity, code: 'import-not-text', where, id: name, text, hint: 'save the file as UTF-8' }
-  }
   const hint = 'write NAME=value, or start a comment with #; docker compose rejects the whole file because of this line'
   return { severity, code: 'import-bad-line', where, id: name, text, hint }
 }

@@ -2,7 +2,7 @@
 import { basename, dirname } from 'node:path'
 import { composeKindOf } from '../file-kind.ts'
 import type { Finding } from '../found.ts'
-import { decodeText, type TextFile, type TextFiles } from '../text-files.ts'
+import { decodeLossy, type TextFile, type TextFiles } from '../text-files.ts'
 import { containerEnvironment } from './container-environment.ts'
 import { instructionsOf } from './dockerfile-lines.ts'
 import type { ComposeOptions } from './index.ts'
@@ -38,7 +38,7 @@ export function mergedServices(
     // Docker also accepts a lower-case `dockerfile` as the default name.
     const names = build === undefined ? [] : [build.dockerfile, build.dockerfile.replace(/^Dockerfile$/, 'dockerfile')]
     const [dockerfile] = names.flatMap((one) => options.files.read(one, build?.context) ?? [])
-    const text = dockerfile && decodeText(dockerfile).text
+    const text = dockerfile && decodeLossy(dockerfile)
     const settings = containerEnvironment(service, scope)
     const command = commandOf(service)
     const content = text === undefined ? undefined : contentOf(text, build, options.files)
@@ -79,7 +79,7 @@ function contentOf(dockerfile: string, build: Build | undefined, files: TextFile
   const lists = [...named, ...named.map((path) => basename(path))].flatMap(
     (path) => files.read(path.replace(/^\/+/, ''), build?.context) ?? [],
   )
-  const texts = [dockerfile, ...lists.map((file) => decodeText(file).text)]
+  const texts = [dockerfile, ...lists.map((file) => decodeLossy(file))]
   if (texts.some((one) => /apache[-/]airflow(?!-client)/.test(one))) return 'installed'
   // Docker's official images, such as `python`, do not contain Airflow. Any other base image might.
   return /^\s*FROM\s+(?:--\S+\s+)*(?!--)\S*[/$]/im.test(dockerfile) ? undefined : 'other'

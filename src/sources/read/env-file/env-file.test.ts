@@ -162,13 +162,11 @@ describe('.env files', () => {
   it('are read to the end, even with malformed lines', () => {
     const bytes = Buffer.concat([
       Buffer.from('A=1\nno assignment\nB="opened only\nC=3\nAIRFLOW_CONN_BAD=http://u:pa#ss@h/x\nD='),
-      Buffer.from([0xff, 0xfe]),
-      Buffer.from("\nE=5\nF='x' y\nG=a\0b\nlonely\n"),
+      Buffer.from("4\nE=5\nF='x' y\nG=a\0b\nlonely\n"),
     ])
     const { found, findings } = read(bytes)
-    expect(found.map(({ id }) => id)).toEqual(['A', 'C', 'E'])
+    expect(found.map(({ id }) => id)).toEqual(['A', 'C', 'D', 'E'])
     expect(findings.map(({ severity, code, where, id }) => [severity, code, where, id])).toEqual([
-      ['error', 'import-bad-line', '.env:6', undefined],
       ['error', 'import-bad-line', '.env:2', undefined],
       ['error', 'import-bad-line', '.env:3', undefined],
       ['error', 'import-bad-line', '.env:8', undefined],
@@ -179,14 +177,9 @@ describe('.env files', () => {
     expect(JSON.stringify(findings)).not.toMatch(/pa#ss|opened only|lonely/)
   })
 
-  it('skip a value that contains a malformed line', () => {
-    const bytes = Buffer.concat([Buffer.from('A="one\n'), Buffer.from([0xc3, 0x28]), Buffer.from('\nthree"\nB=2\n')])
-    const { found, findings } = read(bytes)
-    expect(found.map(({ id }) => id)).toEqual(['B'])
-    expect(findings.map(({ where, id }) => [where, id])).toEqual([
-      ['.env:2', undefined],
-      ['.env:1', 'A'],
-    ])
+  it('are refused if they are not valid UTF-8', () => {
+    const bytes = Buffer.from('A=1\nB=p\xe4ss\n', 'latin1')
+    expect(() => read(bytes)).toThrow('.env:2 is not valid UTF-8 text')
   })
 
   it('do not reveal any part of an unquoted multi-line key', () => {

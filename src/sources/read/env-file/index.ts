@@ -2,8 +2,8 @@
  * `plenum import env-file`: parses `.env` files as python-dotenv does (see `hub/dotenv.ts`), so each variable has the
  * value that Airflow or the project's own code would see. Nothing is executed.
  *
- * Invariant: each name in a file produces one entry, from its last assignment. If a line is not an assignment or is not
- * valid UTF-8, it is reported with its line number. A multiline value is not imported if any of its lines is invalid.
+ * Invariant: each name in a file produces one entry, from its last assignment. A line that is not an assignment is
+ * reported with its line number.
  *
  * If Docker Compose, a shell or Node would read a different value, the entry gets a note. This matters because a hub is
  * often deployed with one of these tools and developed with another.
@@ -30,23 +30,19 @@ export function readEnvFiles(files: readonly TextFile[], { env }: EnvFileOptions
 }
 
 function readFile(file: TextFile, env: EnvSource): FileContent {
-  const { text, badLines } = decodeText(file)
+  const text = decodeText(file)
   const parsed = parseDotenv(text, env)
   if (parsed.tooLargeAt !== undefined) throw expansionError(`${file.shown}:${parsed.tooLargeAt}`)
   const lines = text.split(/\r\n|[\r\n]/)
   const broken = new Set([...parsed.problems.map(({ line }) => line), ...parsed.bare])
   const found: FoundEntry[] = []
-  const findings = [...badLines.map((line) => badLine(file, line, undefined, NOT_UTF8)), ...problems(file, parsed)]
+  const findings = problems(file, parsed)
   const traces = tracesOf(parsed)
   let settings = 0
   for (const [name, value] of parsed.values) {
     // Skip the metadata that SOPS appends to the file.
     if (name.startsWith('sops_') && parsed.values.has('sops_mac')) continue
     const { line, lastLine } = value
-    if (badLines.some((bad) => bad >= line && bad <= lastLine)) {
-      findings.push(badLine(file, line, name, 'the value is not imported, because one of its lines is not valid UTF-8'))
-      continue
-    }
     if (name.includes('\0')) {
       findings.push({
         ...badLine(file, line, undefined, UTF16_LINE),
@@ -97,7 +93,6 @@ function tracesOf({ values }: Dotenv): ReadonlyMap<string, Trace> {
 }
 
 const UTF16_LINE = 'line skipped: it looks like UTF-16, which Windows PowerShell writes when appending with >>'
-const NOT_UTF8 = 'line skipped: not valid UTF-8'
 
 function problems(file: TextFile, { problems: all, bare }: Dotenv): Finding[] {
   const without = 'this line has no equals sign and sets nothing'
@@ -141,7 +136,6 @@ function factsOf({ shown }: TextFile, settings: number, isCrlf: boolean): string
 }
 
 function badLine({ shown }: TextFile, line: number, name: string | undefined, text: string): Finding {
-  const hint =
-    text === NOT_UTF8 ? 'save the file as UTF-8' : 'write KEY=value and close any quotes, or start a comment with #'
+  const hint = 'write KEY=value and close any quotes, or start a comment with #'
   return { severity: 'error', code: 'import-bad-line', where: `${shown}:${line}`, id: name, text, hint }
 }

@@ -11,7 +11,7 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
 import type { YamlScalar } from '../located-tree.ts'
 import { notAValueFinding } from '../not-a-value.ts'
-import { brokenFinding, isBroken, formatYamlLocation } from '../yaml-file.ts'
+import { formatYamlLocation } from '../yaml-file.ts'
 import { base64Text } from './base64.ts'
 import { kubernetesReference } from './deferred.ts'
 import { isNothing, type MergedMap, type LocatedNode, placedItem, placedNode } from './merge.ts'
@@ -198,7 +198,6 @@ export class VariableCollector {
   }
 
   #dataEntry(key: string, placed: LocatedNode, path: string, isEncoded: boolean): ChartVariable | undefined {
-    if (this.#isBroken(placed, key)) return undefined
     if (containsTemplate(key)) return this.#template(placed, undefined, 'the name contains a Helm template')
     const { node } = placed
     if (node.kind !== 'scalar')
@@ -277,7 +276,6 @@ export class VariableCollector {
   /** Returns the item's variable name. If it has no usable name, adds a finding and returns undefined. */
   #name(placed: LocatedNode, key: string): string | undefined {
     const name = this.#text(placed.node, key)
-    if (this.#isBroken(placed, name)) return undefined
     if (name === undefined || name === '')
       return this.#shape(placed, undefined, `the item has no ${key}`, 'add a name, or remove the item')
     return containsTemplate(name) ? this.#template(placed, undefined, 'the name contains a Helm template') : name
@@ -324,12 +322,6 @@ export class VariableCollector {
 
   #given(name: string, path: string, placed: LocatedNode, value: ChartVariableValue): ChartVariable {
     return { name, path: `${this.#prefix}${path}`, placed, value }
-  }
-
-  #isBroken(placed: LocatedNode, id: string | undefined): boolean {
-    if (!isBroken(placed.file, placed.span)) return false
-    this.#findings.push(brokenFinding(placed, id))
-    return true
   }
 
   #shape(placed: LocatedNode, id: string | undefined, text: string, hint: string): undefined {

@@ -571,24 +571,9 @@ extraConfigMaps: hunter2
     expect(findings[0]?.where).toMatch(/^values\.yaml:\d+:\d+$/)
   })
 
-  it('are skipped if they have a line that is not valid UTF-8', () => {
-    const bad = Buffer.from([0xff])
-    const reading = read(
-      Buffer.concat([
-        Buffer.from('env:\n  - name: A\n    value: '),
-        bad,
-        Buffer.from('\n  - name: B\n    value: b\nextraSecrets:\n  s:\n    stringData: |\n      C: '),
-        bad,
-        Buffer.from('\n      D: d\n'),
-      ]),
-    )
-    expect(reading.found.map(({ id }) => id)).toEqual(['D', 'B'])
-    expect(codes(reading)).toEqual([
-      ['error', 'import-not-text', 'values.yaml:3', undefined],
-      ['error', 'import-not-text', 'values.yaml:9', undefined],
-      ['error', 'import-not-text', 'values.yaml:2:3', 'A'],
-      ['error', 'import-not-text', 'values.yaml:9:1', 'C'],
-    ])
+  it('are refused if they are not valid UTF-8', () => {
+    const bytes = Buffer.from('env:\n  - name: A\n    value: \xff', 'latin1')
+    expect(() => read(bytes)).toThrow('values.yaml:3 is not valid UTF-8 text')
   })
 })
 

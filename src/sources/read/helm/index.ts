@@ -10,7 +10,7 @@
  * Secret is reported as a finding, unless the files include that Secret.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
-import { decodeLossy, isUtf16 } from '../../../base/text/index.ts'
+import { decodeText, isUtf16 } from '../../../base/text/index.ts'
 import { environmentEntry } from '../environment-object.ts'
 import type { BackendArguments, Finding, FoundEntry, Part, Reading, DetectedVersion, ValueLocation } from '../found.ts'
 import { notAValueFinding, stringsIn } from '../not-a-value.ts'
@@ -98,7 +98,7 @@ export function readHelm(files: readonly TextFile[], layers?: readonly ValuesSou
 
 function readLayer(file: TextFile, at: ValuesSource['at'], findings: Finding[]): YamlFile {
   if (at === undefined) return readYamlFile(file, findings)
-  const bytes = Buffer.from(inlineInPlace(decodeLossy(file), at) ?? '')
+  const bytes = Buffer.from(inlineInPlace(decodeText(file), at) ?? '')
   return { ...readYamlFile(file, []), documents: readYamlFile({ ...file, bytes }, findings).documents }
 }
 

@@ -12,7 +12,7 @@ import { sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, FoundEntry, Origin } from '../found.ts'
 import type { YamlMap, YamlNode } from '../located-tree.ts'
 import { readConnectionFields } from '../written-connection.ts'
-import { isBroken, formatYamlLocation, type YamlLocation } from '../yaml-file.ts'
+import { formatYamlLocation, type YamlLocation } from '../yaml-file.ts'
 import { isNothing, type MergedMap } from './merge.ts'
 import { scalarText } from './scalar-text.ts'
 import type { ScalarText } from '../go-scalar.ts'
@@ -76,8 +76,6 @@ function readEntry(
 ): FoundEntry | Finding {
   const where = formatYamlLocation(spot)
   const refuse = (text: string, hint: string, id?: string): Finding => shape(where, id, text, hint)
-  if (isBroken(spot.file, spot.span))
-    return refuse('the item is not imported, because one of its lines is not valid UTF-8', 'save the file as UTF-8')
   if (node.kind !== 'map')
     return refuse('the item must be a mapping', `write the item as a mapping with ${list.id} and ${list.needed}`)
   const fields = fieldsOf(node, list.needed)

@@ -26,7 +26,7 @@ import { firstError, Tree } from './tree.ts'
 export function readKubernetes(file: string, documents: readonly YamlNode[], into: FileFacts, only?: 'secrets'): void {
   const findings: Finding[] = []
   // Leave the display name (`shown`) empty, because this module adds the file name to each location.
-  const yaml = { shown: '', path: file, bytes: Buffer.alloc(0), documents, badLines: [] }
+  const yaml = { shown: '', path: file, bytes: Buffer.alloc(0), documents }
   const { values, manifests } = sortDocuments(yaml, findings)
   const first = into.settings.length
   const { holders, containers } = readManifests(manifests, [])

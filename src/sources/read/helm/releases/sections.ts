@@ -10,7 +10,7 @@ export interface KeyedNode extends LocatedNode {
 
 /** Parses a file, which may be a Go template. Invalid documents are left out: `plenum doctor` reports them. */
 export function documentsIn(files: RepositoryFiles, path: string): KeyedNode[] {
-  const file = { shown: path, path, bytes: Buffer.alloc(0), documents: [], badLines: [] }
+  const file = { shown: path, path, bytes: Buffer.alloc(0), documents: [] }
   return splitDocuments(maskTemplates(files.read(path) ?? '')).flatMap((text, index) =>
     readLocatedYaml({ shown: path, text, findings: [] }).map(
       (node): KeyedNode => ({
