@@ -157,7 +157,6 @@ export {
   resolveText,
   type ValueSource,
 } from './resolve.ts'
-export { withoutRevokedRules } from './access/revoked-rules.ts'
 export { fieldsOf, objectIn, textOf } from './stored-fields.ts'
 export { isSampleFile, SAMPLE, valueSource } from './value-source.ts'
 export { accessOfProject, hubOfProject, projectsLeftOut } from './project-part.ts'
@@ -171,7 +170,7 @@ export {
   readerOfProject,
   readersOf,
 } from './access/readers.ts'
-export { VERIFY_SECRET_ID_TTL, grantedCopies, sharedSources, withoutSharedSources } from './access/team-ci-policy.ts'
+export { VERIFY_SECRET_ID_TTL, grantedCopies, sharedSources } from './access/team-ci-policy.ts'
 export { locationOfRole, roleIdOf, type RoleLocation, parseRoleLocation } from './access/role-location.ts'
 export { isProjectName, PROJECT_NAME_FORM } from './rules/names.ts'
 export { admitsAccount, type ServiceAccount, serviceAccountsOf } from './access/platform-login.ts'
@@ -186,9 +185,7 @@ export {
   newIdsOf,
   peopleMount,
   personPolicyPrefix,
-  isPolicyOfRole,
   sharedEntriesOf,
-  withoutReadRole,
   singlePathsOf,
   type PeopleHub,
 } from './access/people-policies.ts'

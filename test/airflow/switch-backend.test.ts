@@ -1,4 +1,4 @@
-/** Tests that a hub without `airflow.backend` switches only after its Airflow has imported Plenum's class. */
+/** Tests that `plenum upgrade` gives Plenum's class to a hub without `airflow.backend`. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { BACKEND, PLENUM_BACKEND } from '../../src/airflow/settings.ts'
 import { AIRFLOW_LINES, pythonOf, run } from './airflow.helper.ts'
 import { hubFolder } from './hub.helper.ts'
 
-it.for(AIRFLOW_LINES)('switches once Airflow %s imports the class', async (line) => {
+it.for(AIRFLOW_LINES)('switches Airflow %s', async (line) => {
   const hub = hubFolder(mkdtempSync(join(tmpdir(), 'plenum-switch-')))
   onTestFinished(async () => {
     await hub.plenum(['down'])
@@ -43,9 +43,7 @@ projects: { shop: { variables: { day: monday } } }
   await hub.up()
   expect(readFileSync(hub.settings, 'utf8')).toContain(BACKEND)
 
-  const underRun = await run(process.execPath, [...hub.command(['run']), '--', ...verify], { env })
-  expect(problems(underRun)).toEqual([1, ['airflow-backend']])
-  expect(readFileSync(hub.settings, 'utf8')).toContain(BACKEND)
+  expect((await hub.plenum(['upgrade', '--yes'])).status).toBe(0)
   await hub.up()
   expect(readFileSync(hub.settings, 'utf8')).toContain(PLENUM_BACKEND)
   expect(problems(await withSettings())).toEqual([0, []])

@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { withoutIndexRules } from '../../src/hub/access/index-rules.ts'
+import { withoutRecordRules } from '../support/earlier-vault.helper.ts'
 import { testViewInBrowser } from './view-browser.helper.ts'
 import { testViewPermissions } from './view-permissions.helper.ts'
 import { SAVED, startWritingAirflow, type WritingAirflow } from './writing-airflow.helper.ts'
@@ -297,9 +297,9 @@ export function testView(line: '3.3' | '3.4'): void {
     expect(entries).toContainEqual({ kind: 'connection', id: 'raft', project: 'yard' })
   })
 
-  it("keeps the writer for rows while Vault has an earlier release's policy", async () => {
+  it('keeps the writer for rows while the role may not list entries', async () => {
     const { policy } = (await hub.api(POLICY)).data
-    await hub.api(POLICY, { policy: withoutIndexRules(policy) })
+    await hub.api(POLICY, { policy: withoutRecordRules(policy) })
     onTestFinished(() => hub.api(POLICY, { policy }))
     expect(await post('dory', { host: 'dock' })).toEqual(SAVED)
     expect([await hasRow('dory'), await stored('dory')]).toMatchObject([true, { host: 'dock' }])

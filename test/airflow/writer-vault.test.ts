@@ -2,7 +2,6 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, vi } from 'vitest'
-import { withoutIndexRules } from '../../src/hub/access/index-rules.ts'
 import { readSummaryRecord } from '../../src/hub/connection-summary.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
@@ -133,15 +132,5 @@ it("lists which entries exist with the writer's role, also after a deletion that
   expect(await inApiServer('view_names.py')).toMatchObject([
     { listed_kept: true, listed_early: false, listed_late: false, listed_new: true },
     { 'nested/key': true },
-  ])
-})
-
-it("adds only optional rules to the writer's policy of 0.3.0, so that pipelines keep working", async () => {
-  const path = `sys/policies/acl/plenum-${hub.name}-airflow-writer`
-  const policy = withoutIndexRules(field(await hub.target.request('GET', path), 'data', 'policy'))
-  expect(policy.match(/(?<=^path "[^/]+\/)[^"]+/gm)).toEqual([
-    ...['data', 'metadata', 'delete'].map((api) => `${api}/airflow/connections/*`),
-    `data/plenum/${hub.name}/sync`,
-    ...['data', 'metadata'].map((api) => `${api}/plenum/${hub.name}/revoked/airflow/*`),
   ])
 })

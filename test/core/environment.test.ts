@@ -187,8 +187,9 @@ it('warns a login that is denied the record and the lease, and still refuses its
   const file = join(hub.place.hub, 'plenum.yaml')
   writeFileSync(file, readFileSync(file, 'utf8').replace('db.invalid', 'new.invalid'))
   expect(await hub.result('apply --yes', env)).toBe('environment-mismatch')
-  const ran = await hub.run('apply -e prod --yes', env)
-  expect([ran.status, (await hub.served()).host]).toEqual([0, 'new.invalid'])
+  expect(await hub.result('apply -e prod --yes', env)).toBe('upgrade-needed')
+  const ran = await hub.run('set db host=other.invalid -e prod --yes', env)
+  expect([ran.status, (await hub.served()).host], ran.stderr).toEqual([0, 'other.invalid'])
   expect(ran.stderr).toMatch(/which environment[^]*lease/)
 })
 

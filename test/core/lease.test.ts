@@ -7,8 +7,7 @@ import { withVault } from '../../src/core/runtime/with-vault.ts'
 import { applyHub, silent } from '../../src/api/index.ts'
 import { renameEntry } from '../../src/features/entries/rename.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
-import { withoutIndexRules } from '../../src/hub/access/index-rules.ts'
-import { readPolicy, VaultClient, writePolicy } from '../../src/vault/index.ts'
+import { VaultClient } from '../../src/vault/index.ts'
 
 useTwoVaults()
 afterEach(() => vi.restoreAllMocks())
@@ -152,15 +151,4 @@ it('plans and asks again if another command wrote during the confirmation', asyn
   }
   const { applied } = await applyHub(two.open('prod'), { ...HOW, approve })
   expect([asked, applied.notDone]).toEqual([[2, 1], []])
-})
-
-it("accepts a team's policy from before the lease, and leaves its upgrade to the operator", async () => {
-  const two = await newHub()
-  const name = `plenum-${two.name}-ci-ships`
-  await writePolicy(clientOf('prod'), name, withoutIndexRules(await readPolicy(clientOf('prod'), name)))
-  two.put('plenum.yaml', two.text().replace('blue', 'green'))
-  const { applied } = await two.as('ci-ships', () => applyHub(two.open('prod'), { ...HOW, project: 'ships' }))
-  expect(applied).toMatchObject({ done: [{ address: 'variable:flag' }], notDone: [] })
-  expect(await two.as('ci', () => two.pending('prod'))).toEqual([])
-  expect(await two.pending('prod')).toMatchObject([{ address: `policy:${name}`, caution: expect.any(String) }])
 })

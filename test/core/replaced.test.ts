@@ -8,7 +8,6 @@ import { describe, expect, it } from 'vitest'
 import { renderPlan } from '../../src/core/plan/index.ts'
 import { recordLeftBehind, RevokedValues } from '../../src/core/replaced/index.ts'
 import { restoreEntry } from '../../src/features/entries/restore.ts'
-import { accessOf, withoutRevokedRules } from '../../src/hub/index.ts'
 import { applyHub, isApplied, openHub, sensitive, silent } from '../../src/api/index.ts'
 import { CANARY, clean } from '../support/entries.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
@@ -244,23 +243,6 @@ describe('a revoked secret', () => {
         'password',
       )
     expect([await guess('shop'), await guess('yard')]).toEqual([true, false])
-  })
-
-  it.each([
-    ['ci', undefined],
-    ['ci-shop', 'shop'],
-  ])('only causes a warning for %s, whose policy is from an earlier release', async (role, project) => {
-    const hub = await applied(`\nteams: apart${PROJECTS.replace(/ +follower.*\n/, '')}`)
-    for (const [name, text] of accessOf(hub.open('prod').hub).policies)
-      await clientOf('prod').request('PUT', `sys/policies/acl/${name}`, { body: { policy: withoutRevokedRules(text) } })
-    hub.put('.env', envOf({ PASSWORD: 'new' }))
-    const { isApplied, warnings } = await hub.as(role, () => apply(hub.folder, { project }))
-    expect([isApplied, warnings.map(({ code }) => code)]).toEqual([
-      true,
-      ['revoked-values-unchecked', 'apply-left-to-operator'],
-    ])
-    hub.put('.env', envOf())
-    expect((await hub.as(role, () => apply(hub.folder, { project }))).isApplied).toBe(false)
   })
 })
 

@@ -6,8 +6,8 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { withoutIndexRules } from '../../src/hub/access/index-rules.ts'
-import { deletePolicy, listPolicies, readPolicy, readRole, writePolicy } from '../../src/vault/index.ts'
+import { withoutRecordRules, withoutRevision } from '../support/earlier-vault.helper.ts'
+import { listPolicies, readPolicy, readRole, writePolicy } from '../../src/vault/index.ts'
 import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { usePlaces, work } from '../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
@@ -271,31 +271,18 @@ describe('a change to policies or roles', () => {
     await hub.ok('plan --exit-code')
   })
 
-  it('only warns if the policies predate the index', async () => {
+  it('is upgraded only after the administrator has updated its policies', async () => {
     for (const name of (await policiesOf('plenum-quay-')).filter((one) => !one.includes('quay-b-')))
-      await writePolicy(vault.client, name, withoutIndexRules((await readPolicy(vault.client, name)) ?? ''))
-    expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
-      status: 0,
-      stderr: expect.stringContaining('are missing rules that this version of Plenum adds'),
-    })
-  })
-
-  it('only warns if the policies predate the `read` role', async () => {
-    for (const name of (await policiesOf('plenum-quay-')).filter((one) => !one.includes('quay-b-'))) {
-      const blocks = (await readPolicy(vault.client, name))?.split('\n\n') ?? []
-      const older = withoutIndexRules(blocks.filter((block) => !block.includes('acl/plenum-quay-read')).join('\n\n'))
-      await (name.includes('-read') ? deletePolicy(vault.client, name) : writePolicy(vault.client, name, older))
-    }
-    expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
-      status: 0,
-      stderr: expect.stringContaining('are missing rules that this version of Plenum adds'),
+      await writePolicy(vault.client, name, withoutRecordRules((await readPolicy(vault.client, name)) ?? ''))
+    await withoutRevision(vault, 'quay', 'hubs')
+    expect(await hub.run('upgrade --yes')).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('[administrator-needed]'),
     })
     hub.execute(await hub.ok('admin'))
-    expect(await policiesOf('quay-read')).toEqual(['plenum-quay-read', 'plenum-quay-read-trading'])
-    expect(await hub.run('plan --exit-code')).toMatchObject({
-      status: 0,
-      stderr: expect.not.stringContaining('missing rules'),
-    })
+    expect(await hub.ok('upgrade --yes')).toContain('update the catalogs')
+    expect(await hub.ok('upgrade --yes')).toBe('')
+    await hub.ok('plan --exit-code')
   })
 
   it("is refused if it would remove Airflow's role before Airflow has new settings", async () => {

@@ -67,7 +67,7 @@ export const APPLY = {
   'airflow-backend': {
     happened:
       "Airflow does not use Plenum's secrets backend, so tasks get old values or defaults while Vault is unavailable",
-    fix: "[update Airflow's settings](secrets-backend.md#switch-an-existing-hub), and restart it",
+    fix: "[update Airflow's settings](secrets-backend.md#choose-the-backend), and restart it",
   },
   'airflow-option': {
     happened: 'Airflow does not get one of its configuration options from Vault',

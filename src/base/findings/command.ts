@@ -31,11 +31,6 @@ export const COMMAND = {
       'the plan was not applied, because running tasks would lose access to their secrets. Possible causes: changing team isolation without the intermediate `teams: moving` step, renaming a team, removing a team that shares entries, or a change that needs new worker settings',
     fix: 'follow the steps in the hint (see [team-isolation.md](../guides/team-isolation.md)), or pass `--at-once` to apply the plan anyway',
   },
-  'teams-older-versions': {
-    happened:
-      "warning: a team's pipeline can read old versions of another team's shared entry, including versions from before the entry was shared. The pipeline's policy comes from an earlier release of Plenum, and grants direct access to the entry in the other team's folder",
-    fix: 'ask someone with the `operator` role to run `plenum apply` without `--project`',
-  },
   'teams-same-id': {
     happened:
       "warning: a new entry has the same id as an entry in another team's folder, so each team will have a separate entry with that id",

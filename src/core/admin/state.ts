@@ -9,16 +9,12 @@ import {
   AUTH_MOUNT,
   grantPolicies,
   isGrantPolicy,
-  isPolicyOfRole,
   namePrefix,
   operatorName,
   TIMER,
   withoutCopies,
   withoutLeftovers,
-  withoutReadRole,
-  withoutRevokedRules,
 } from '../../hub/index.ts'
-import { withoutIndexRules } from '../../hub/access/index-rules.ts'
 import { readPolicy, readRole, type VaultClient } from '../../vault/index.ts'
 import { listHubPolicies, unlessDenied } from '../apply/index.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
@@ -38,7 +34,7 @@ import {
   type Plan,
   sameSettings,
 } from '../plan/index.ts'
-import { type OperationOptions, silent, warn } from '../runtime/observer.ts'
+import { type OperationOptions, silent } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -114,9 +110,6 @@ function isPolicyOrRole(address: string): address is Address {
  * Marks every change to a mount, auth method, policy or role as blocked, even if the token has permission to make it.
  * Vault's administrator must make these changes. If the token cannot read one of these objects, the plan lists that
  * object as blocked too.
- *
- * There is one exception, so that upgrading Plenum does not break pipelines. If the only changes are policy rules for
- * the `read` role or the web UI's index, Plenum warns instead of blocking.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -134,39 +127,23 @@ export async function leaveToAdministrator(
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
   /**
-   * Checks whether the policy in Vault equals the desired policy. Before the comparison, `edit` transforms the desired
-   * policy, and `both` transforms both policies.
+   * Checks whether the policy in Vault equals the desired policy.
    *
    * While obsolete policies and roles await deletion, the policy in Vault may have extra rules for reading them. The
    * comparison ignores these rules.
    */
-  const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
+  const isStoredAs = ({ action, address }: Change): boolean => {
     const [one, there] = [wanted, stored].map(
       (all) => all.find((other) => other.address === address)?.settings['rules'],
     )
     if (action !== 'update' || typeof one !== 'string' || typeof there !== 'string') return false
-    return sameSettings({ rules: both(edit(one)) }, { rules: both(withoutLeftovers(there)) })
+    return sameSettings({ rules: one }, { rules: withoutLeftovers(there) })
   }
   const changes = [
     ...unseen.map(({ kind, address }): Change => ({ action: 'create', kind, address, cas: 0, fields: [] })),
     ...[...plan.changes, ...further.changes].filter((one) => needsAdministrator(one) && !isStoredAs(one)),
   ]
-  const upgrades = changes.filter((one) =>
-    one.kind === 'policy' && one.action === 'create'
-      ? isPolicyOfRole(open.hub, 'read', idOf(one.address))
-      : [asItIs, (text: string) => withoutReadRole(open.hub, text)].some((edit) =>
-          isStoredAs(one, edit, (text) => withoutRevokedRules(withoutIndexRules(text))),
-        ),
-  )
-  const needed = changes.filter((one) => !upgrades.includes(one))
-  if (upgrades.length > 0 && needed.length === 0)
-    warn(
-      options.observer,
-      "Vault's policies are missing rules that this version of Plenum adds. The rules are for the `read` role, users' access to shared entries, the web UI's index, or Plenum's own records",
-      askAdministrator(),
-      'apply-left-to-operator',
-    )
-  const blocked = needed.map(({ action, kind, address }): Blocked => {
+  const blocked = changes.map(({ action, kind, address }): Blocked => {
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
     return { kind, address, text, hint: askAdministrator() }
   })
@@ -186,10 +163,6 @@ export async function leaveToAdministrator(
     hidden: plan.hidden.filter((address) => !reported.has(address)),
     administrator: { changes, desired: wanted, stored },
   }
-}
-
-function asItIs(text: string): string {
-  return text
 }
 
 const BLOCKED: Readonly<Record<Change['action'], string>> = {

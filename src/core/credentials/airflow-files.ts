@@ -39,8 +39,6 @@ import { type OpenHub } from '../runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { type Endpoint, isLoopback } from '../runtime/endpoint.ts'
 import { MAX_RECORD_SIZE, readStoredText } from '../../base/text/index.ts'
-import { parseRecord } from '../../base/json/record.ts'
-import { readClientFile } from './compare-files.ts'
 import { WAIT_COMMAND } from './wait-program.ts'
 import { composeFolder } from '../runtime/served.ts'
 import { COMPOSE_SERVICE_FILE, serviceFileName, VAULT_SERVICE } from '../runtime/service/names.ts'
@@ -304,16 +302,12 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
  * Checks whether Airflow's settings should point to the original `ca_cert` file. Normally they point to a copy in the
  * role's folder, but Airflow's machines might not have the copy.
  *
- * The original is used if it is outside the hub's folder, or if settings from an older Plenum release already point to
- * it. It is never used if `airflow_credentials_dir` is set.
+ * The original is used if it is outside the hub's folder. It is never used if `airflow_credentials_dir` is set.
  */
-function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
-  const { kwargs } = airflowCredentialFiles(hub, role)
+function usesOriginalCaFile(hub: OpenHub, caCertFile: string | undefined): boolean {
   if (caCertFile === undefined || airflowCredentialsDir(hub) !== undefined) return false
   const isDeclared = hub.target.kind === 'remote' && hub.target.caCert === caCertFile
-  if (isDeclared && !isInside(dirname(hub.hub.file), caCertFile)) return true
-  const found = readClientFile(kwargs)
-  return typeof found !== 'string' && parseRecord(found.reveal())?.['verify'] === caCertFile
+  return isDeclared && !isInside(dirname(hub.hub.file), caCertFile)
 }
 
 /** @throws {CommandError} for an external login, whose settings Plenum must never replace. */
@@ -326,7 +320,7 @@ export function settingsOptions(
   if (!isVaultRole(role)) throw noLoginSettings(hub)
   const { airflow } = hub.hub
   const copy = (caCertFile ?? connection.caCert) === undefined ? undefined : files.caFile
-  const caCert = usesOriginalCaFile(hub, role, caCertFile) ? caCertFile : copy
+  const caCert = usesOriginalCaFile(hub, caCertFile) ? caCertFile : copy
   const agentPort = hub.target.agent?.ports[shortRoleName(role)]
   // With the agent, Kubernetes or JWT auth, the folder has nothing that the wheel lacks, except for `env_vars`.
   const hasFolder =

@@ -99,8 +99,7 @@ export async function withAirflowSettings<T>(
   const files = credentialFiles(createLoginFolder(hub))
   const remove = (): void => rmSync(files.folder, { recursive: true, force: true })
   process.once('exit', remove)
-  // A hub that has not switched yet gets the package too, so that `verify` can see Airflow import it.
-  const packageFolder = needsPackage(hub, role) || hub.hub.airflow.backend === undefined ? files.folder : undefined
+  const packageFolder = needsPackage(hub, role) ? files.folder : undefined
   let stopFollowing: (() => void) | undefined
   try {
     writeClientFiles([

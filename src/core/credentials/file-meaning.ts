@@ -1,12 +1,11 @@
 /**
- * Decides what a changed file means to its client. Layout, comments and optional settings do not count, so the files
- * of earlier releases pass. Pure.
+ * Decides what a changed file means to its client. Layout, comments and optional settings do not count. Pure.
  *
  * Invariant: a finding names settings that Plenum knows, and never quotes the file.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { certificatesIn } from '../../airflow/ca-text.ts'
-import { BACKEND_VARIABLE, PLENUM_BACKEND } from '../../airflow/settings.ts'
+import { BACKEND_VARIABLE } from '../../airflow/settings.ts'
 import { shellWords } from '../../airflow/shell-words.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -152,9 +151,6 @@ function compareSettings(wantedText: string, foundText: string, around: Surround
     if (given === value) return []
     // Airflow reads from Vault without these.
     if (name.startsWith('AIRFLOW__PLENUM__')) return warning(`has an outdated ${name}`)
-    // Earlier releases left it to the user.
-    if (name === 'PYTHONPATH' && given === undefined && !foundText.includes(PLENUM_BACKEND))
-      return warning('does not set PYTHONPATH')
     if (given === undefined) return wrong(name)
     if (name === 'PYTHONPATH') return comparePaths(name, value.replace(/:.*/, ''), given.replace(/:.*/, ''), around)
     if (name.endsWith('_KWARGS')) return compareKwargs(value, given, around)

@@ -9,7 +9,6 @@ import { centralReader, type HubAccess, isVaultRole, readersOf, roleOf } from '.
 import { nodeAddresses } from '../../vault/index.ts'
 import { issueCredentials, type IssuedCredentials, type IssueOptions, issuerId } from './credentials.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { withRecordedBackend } from '../runtime/check-environment.ts'
 import { linkCompose } from '../runtime/compose-links.ts'
 import { WRITER } from '../runtime/credential-files.ts'
 import { servesContainers } from '../runtime/served.ts'
@@ -30,7 +29,7 @@ export interface WrittenReaderFiles {
 }
 
 export async function writeReaderCredentials(
-  open: OpenHub,
+  hub: OpenHub,
   access: HubAccess,
   {
     endpoint,
@@ -40,7 +39,6 @@ export async function writeReaderCredentials(
     requested,
   }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>> & Pick<IssueOptions, 'owner' | 'requested'>,
 ): Promise<WrittenReaderFiles> {
-  const hub = await withRecordedBackend(open, { client, signal })
   prepareRunFolder(hub.run)
   const { storeId } = endpoint
   const now = Date.now()

@@ -10,7 +10,6 @@ import { deleteRole, readPolicy, readRole, readRoleId, type VaultClient, writeRo
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { sameSettings } from '../plan/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
-import { withoutIndexRules } from '../../hub/access/index-rules.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
 import type { PreviewOptions } from '../runtime/preview.ts'
@@ -156,7 +155,7 @@ export async function writeTimerRole(open: OpenHub, role: TimerRole, access: Acc
     if (!(await putPolicy(open.hub, role, stored, access))) throw revokedError(role)
     await putRole(AUTH_MOUNT, role.name, role.settings, access)
   } else if (
-    withoutIndexRules(stored ?? '') !== withoutIndexRules(role.policy) ||
+    stored?.trim() !== role.policy.trim() ||
     !sameSettings(role.settings, (await readRole(client, AUTH_MOUNT, role.name, signal)) ?? {})
   )
     throw new CommandError(

@@ -2,8 +2,8 @@
  * Defines the AppRole roles for unattended jobs: `backup`, `renew`, `monitor` and `rotate`. Pure.
  *
  * `plenum cluster harden` writes the first three, and `plenum rotate --schedule` writes the last. Their policies
- * deliberately omit the comment that labels a policy as belonging to the hub. Older releases of `plenum apply` do not
- * know these policies, and would delete them if they had that comment.
+ * deliberately omit the comment that labels a policy as belonging to the hub. `plenum apply` does not
+ * plan these policies, and would delete them if they had that comment.
  */
 import { backupPolicy, backupRole, statePath } from '../backups/policy.ts'
 import {

@@ -1,19 +1,15 @@
 /** Decides whether `verify` or `why` may ask Airflow now, asks it, and keeps the result for the other views. */
 import { type CheckResult, VERDICT } from '../../hub/formats/check-result.ts'
 import { type HubRole, shortRoleName } from '../../hub/index.ts'
-import { unlessDenied } from '../apply/unreadable.ts'
 import type { Session } from '../entries/find.ts'
 import { type AirflowReport, askAirflow, type AskOptions } from '../probe/ask.ts'
 import { notChecked } from '../probe/verdict.ts'
-import { recordBackend } from '../runtime/check-environment.ts'
-import { warn } from '../runtime/observer.ts'
 import { isOthersTurn } from '../runtime/embedded/turn.ts'
 import { type FindOptions, findWorkloads, locationOf } from '../workloads/find.ts'
 import { runChecks } from './checks.ts'
 import type { EntryScope } from './entry-states.ts'
 import { saveLastProbe } from './last-probe.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { isObstacle } from './probe-runs.ts'
 
 export interface AirflowOptions extends Pick<FindOptions, 'kubectl' | 'release' | 'namespace'> {
   /** If false, nothing is run where Airflow runs. Default true. */
@@ -62,19 +58,12 @@ async function ask(session: Session, options: Consultation): Promise<AirflowRepo
   // One environment variable says nothing about the others in its entry.
   if (options.entry === undefined || options.lookups.some(({ kind }) => kind !== 'env'))
     await saveLastProbe(session, checks, options)
-  const isWhole = options.entry === undefined && options.project === undefined && !checks.some(isObstacle)
-  if (isWhole && answers.length > 0 && answers.every(({ backend }) => backend.canImport)) await allowSwitch(session)
   const lacksPods =
     options.kubectl !== undefined &&
     options.entry === undefined &&
     found.workloads.length === 0 &&
     found.obstacles.some(({ cause }) => cause === 'not-running')
   return { checks: lacksPods ? checks.map((one) => ({ ...one, state: 'problem' })) : checks, answers }
-}
-
-async function allowSwitch(session: Session): Promise<void> {
-  if (session.lacksBackendKey === true && (await unlessDenied(() => recordBackend(session))) === 'hidden')
-    warn(session.observer, "Airflow can import Plenum's backend, but only the `operator` role may record that")
 }
 
 function reasonNotToAsk(session: Session, { asksAirflow, rejected, earlier }: Consultation): CheckResult | undefined {

@@ -34,20 +34,17 @@ export interface ProbeBasis {
 
 const textOrNull = z.string().nullable()
 
-const RESULT = z
-  .object({
-    code: z.string(),
-    state: z.enum(['warning', 'problem', 'not-checked']),
-    subject: textOrNull,
-    evidence: textOrNull,
-    workloads: z.array(z.string()).optional(),
-    // A later version may add causes.
-    cause: z.literal('no-entry').optional().catch(undefined),
-    message: z.string(),
-    hint: textOrNull,
-  })
-  // Version 0.2.0 lists the workloads only in `evidence`, and drops the field when it rewrites the record.
-  .transform((one) => ({ ...one, workloads: one.workloads ?? one.evidence?.split(', ') }))
+const RESULT = z.object({
+  code: z.string(),
+  state: z.enum(['warning', 'problem', 'not-checked']),
+  subject: textOrNull,
+  evidence: textOrNull,
+  workloads: z.array(z.string()).optional(),
+  // A later version may add causes.
+  cause: z.literal('no-entry').optional().catch(undefined),
+  message: z.string(),
+  hint: textOrNull,
+})
 
 export const PROBE_RUNS: z.ZodType<ProbeRun[]> = z.array(
   z.object({

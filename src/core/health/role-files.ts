@@ -5,14 +5,10 @@
  * failed logins would lock the role.
  */
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { ENV_VARS_MODULE } from '../../airflow/env-vars.ts'
-import { wantsPlenumBackend } from '../../airflow/settings.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { realPath } from '../../base/system/programs.ts'
-import { PYTHON_PACKAGE } from '../../base/system/python-package.ts'
 import {
   accessOf,
   AUTH_MOUNT,
@@ -24,12 +20,7 @@ import {
 } from '../../hub/index.ts'
 import { lookupSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
-import {
-  airflowCredentialFiles,
-  airflowCredentialsDir,
-  listensForContainers,
-  servesPage,
-} from '../credentials/airflow-files.ts'
+import { airflowCredentialFiles, listensForContainers, servesPage } from '../credentials/airflow-files.ts'
 import { addTokenHint } from '../credentials/agent-token.ts'
 import { rejectsVault } from '../credentials/ca-copies.ts'
 import { compareFiles, type FileDifference, readClientFile } from '../credentials/compare-files.ts'
@@ -128,7 +119,7 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
   const endpoint = endpointForClients(at, at.endpoint)
   const roleFolder = readRoleFolder(at, role, endpoint)
   const files = filesOfRole(roleFolder).filter(({ text }) => text !== undefined)
-  const differences = compareFiles(files).filter((one, _, all) => !isOfLaterRelease(at, one, all))
+  const differences = compareFiles(files).filter((one, _, all) => !isOfOutdatedPackage(one, all))
   const findings = await checkLogin(at, role)
   // A pipeline may hold just a role's credentials, in order to verify. No client reads that folder.
   const isLoginOnly =
@@ -137,7 +128,7 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
     files.every(({ format, path }) => format === 'ca' || !existsSync(path))
   for (const difference of isLoginOnly ? [] : differences)
     for (const one of await judge(at, difference))
-      findings.push(isDispensable(at, difference) && one.state === 'problem' ? { ...one, state: 'warning' } : one)
+      findings.push(difference.file.isSpare === true && one.state === 'problem' ? { ...one, state: 'warning' } : one)
   if (roleFolder.agentToken?.isRequired === false && isOnPort(at.target, role))
     findings.push({
       state: 'problem',
@@ -153,21 +144,14 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
   return [...new Map(findings.map((one) => [one.message, one])).values()]
 }
 
-/** An earlier release's Python works without the files that were added since, and is itself reported as outdated. */
-function isOfLaterRelease({ hub }: OpenHub, { kind, file }: FileDifference, all: readonly FileDifference[]): boolean {
-  if (kind !== 'missing' || file.partOf === undefined) return false
-  if (all.some((one) => one.kind === 'changed' && one.file.partOf === file.partOf)) return true
-  if (wantsPlenumBackend(hub.airflow)) return false
-  const module = join(dirname(file.partOf), `${ENV_VARS_MODULE}.py`)
-  return all.some((one) => one.file.path === module && 'found' in one && !one.found.reveal().includes(PYTHON_PACKAGE))
-}
-
-function isDispensable(hub: OpenHub, { kind, file }: FileDifference): boolean {
-  if (file.isSpare === true) return true
-  if (kind !== 'missing' || airflowCredentialsDir(hub) !== undefined) return false
-  // Early releases wrote neither `airflow/airflow.env` nor `service.json`, and their clients work without them.
-  const { kwargs, settings } = hub.run.credentials(hub.environment, 'airflow')
-  return existsSync(kwargs) && !existsSync(settings) && (file.path === settings || file.format === 'service')
+/** An outdated Python package works without the files that were added since, and is itself reported. */
+function isOfOutdatedPackage({ kind, file }: FileDifference, all: readonly FileDifference[]): boolean {
+  const { partOf } = file
+  return (
+    kind === 'missing' &&
+    partOf !== undefined &&
+    all.some((one) => one.kind === 'changed' && one.file.partOf === partOf)
+  )
 }
 
 async function refusalToAsk(at: Checking, role: HubRole): Promise<Finding | undefined> {

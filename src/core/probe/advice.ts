@@ -166,7 +166,7 @@ function guardFinding(
   return {
     state: 'problem',
     message: `Airflow does not use Plenum's secrets backend, ${UNGUARDED}`,
-    hint: usualHint(backend.canImport ? 'importable' : 'backend'),
+    hint: usualHint('backend'),
   }
 }
 

@@ -84,8 +84,6 @@ export interface BackendInfo {
   readonly isVault: boolean
   /** Only for Plenum's backend: whether its errors end a lookup in this Airflow. */
   readonly isGuarded?: boolean | undefined
-  /** Only for another backend: whether this Airflow can import Plenum's. */
-  readonly canImport?: boolean | undefined
   /** True if it is configured in `[workers]`. */
   readonly isForWorkers: boolean
   /** Where it is configured, such as `AIRFLOW__SECRETS__BACKEND` or `[secrets] backend in …/airflow.cfg`. */
@@ -178,7 +176,6 @@ const AIRFLOW = z.object({
     name: text,
     isVault: z.boolean(),
     isGuarded: z.boolean().optional(),
-    canImport: z.boolean().optional(),
     isForWorkers: z.boolean(),
     backendFrom: text,
     kwargsFrom: text,

@@ -19,7 +19,6 @@ type Topic =
   | 'deliverWriter'
   | 'writerLogin'
   | 'backend'
-  | 'importable'
 
 const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: string]>> => ({
   recreate: [
@@ -62,10 +61,6 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
   backend: [
     `under Compose, run ${plenum('adopt --allow-dirty')}. Otherwise start Airflow with ${plenum('run')}, or install the wheel plenum-airflow (docs/reference/secrets-backend.md)`,
     `${updateHint()}. Or install the wheel plenum-airflow in the image, and set \`airflow.backend: wheel\``,
-  ],
-  importable: [
-    `Airflow can import it: run ${plenum('up')} (under Compose, after ${plenum('adopt --allow-dirty')}), and restart Airflow with the new settings`,
-    `${updateHint()}. Or set \`airflow.backend: wheel\`, and use the settings that ${plenum('airflow config')} then prints`,
   ],
 })
 

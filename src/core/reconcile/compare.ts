@@ -38,7 +38,7 @@ import { readHolds, withKeptFields } from './hold-back.ts'
 import { checkCheckout, type CheckoutOptions } from './older-checkout.ts'
 import { withoutLeftOut } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
-import { withoutOperatorsPart } from './publish.ts'
+import { requireWritablePolicies } from './older-policies.ts'
 import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { handedOver, warnOfSameIds } from './same-id.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
@@ -109,7 +109,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
   let desired = desiredState(hub.hub, access, resolved, key)
   return withStep(observer, 'read Vault', async (onProgress) => {
     if (partial || project !== undefined) await requireLayoutApplied(hub.hub, client, signal)
-    if (project !== undefined) await requireSameIsolation(hub.hub, access, options)
+    if (project !== undefined) await requireSameIsolation(hub, access, options)
     const isPrivate = await isPrivateStore({ ...hub, endpoint: options.endpoint, client, signal })
     const actual = await readActual(client, {
       hub: hub.hub,
@@ -168,7 +168,8 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
     if (hub.target.kind === 'remote' && project === undefined)
       plan = await withoutIdleAccess(hub, plan, actual, options)
-    return withCaution(hub, await withoutOperatorsPart(hub, plan, actual, options))
+    if (options.isCheck !== true && !partial) await requireWritablePolicies(hub, plan, options)
+    return withCaution(hub, plan)
   })
 }
 

@@ -34,7 +34,7 @@ export interface ProjectAccessOptions extends ExecuteOptions {
   readonly isCheck?: boolean | undefined
 }
 
-export function storedPolicy(actual: readonly Actual[], name: string): string | undefined {
+function storedPolicy(actual: readonly Actual[], name: string): string | undefined {
   const there = actual.find(({ address }) => address === addressOf('policy', name))
   const rules = there?.kind === 'policy' ? there.settings['rules'] : undefined
   return typeof rules === 'string' ? rules : undefined
@@ -49,7 +49,7 @@ export function withoutReordered(plan: Plan, actual: readonly Actual[], { polici
 }
 
 /** Returns the hub with the projects of the operator's last apply, which the stored `ci` policy lists. */
-export function withOperatorsProjects(hub: Hub, actual: readonly Actual[]): Hub {
+function withOperatorsProjects(hub: Hub, actual: readonly Actual[]): Hub {
   const stored = storedPolicy(actual, roleName(hub, { kind: 'ci' }))
   if (stored === undefined) return hub
   const start = roleName(hub, { kind: 'project', project: '' })

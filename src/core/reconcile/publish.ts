@@ -1,24 +1,11 @@
 /**
  * Updates the projects' catalogs and the user policies after an apply.
  *
- * If the token lacks permission, this module only warns and says what the operator must apply. In hubs that predate the
- * web UI, the CI role lacks these permissions, and an error would break their pipelines.
+ * If the token lacks permission, this module only warns and says what the operator must apply.
  */
-import { publishCatalogs, publishPolicies, capabilitiesOn, unlessDenied } from '../apply/index.ts'
-import {
-  accessOf,
-  type Hub,
-  type HubAccess,
-  isConfined,
-  namePrefix,
-  operatorName,
-  type VaultTarget,
-  withoutRevokedRules,
-  withoutReadRole,
-  withoutSharedSources,
-} from '../../hub/index.ts'
-import { OPTIONAL_RULE, withoutIndexRules } from '../../hub/access/index-rules.ts'
-import { type Actual, idOf, type Plan } from '../plan/index.ts'
+import { publishCatalogs, publishPolicies, unlessDenied } from '../apply/index.ts'
+import { type Hub, isConfined, type VaultTarget } from '../../hub/index.ts'
+import type { Plan } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -31,7 +18,6 @@ import { restoreLostRevocations } from '../credentials/lost-revocations.ts'
 import { readUnappliedAccess } from './unapplied-access.ts'
 import { allowsAnyId, withdrawAnyId } from '../apply/any-id.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
-import { storedPolicy, withOperatorsProjects } from './project-access.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export interface PublishOptions extends OperationOptions, StorePlace, Pick<Plan, 'keepsUndeclared'> {
@@ -118,62 +104,6 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
   const { handingOver, keepsUndeclared } = plan
   await publish(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver, keepsUndeclared })
-}
-
-/**
- * Keeps a Plenum upgrade from breaking runs whose token cannot write policies.
- *
- * A new release can add rules to existing policies. If a policy has no other changes and the token cannot write it, the
- * update is dropped from the plan. The operator applies the update later.
- *
- * These rules count as added by a release:
- * - any rule appended to the CI or operator policy
- * - the rules for revoked values, the entry index and the `read` role
- * - the rules for shared entries that a team copies values from
- */
-export async function withoutOperatorsPart(
-  { hub, target }: { readonly hub: Hub; readonly target: VaultTarget },
-  plan: Plan,
-  actual: readonly Actual[],
-  { access, client, observer, signal }: Omit<PublishOptions, 'target'> & { readonly access: HubAccess },
-): Promise<Plan> {
-  const names = ['ci', 'operator'].map((role) => `${namePrefix(hub)}${role}`)
-  const grown = plan.changes.filter(({ kind, address }) => {
-    const whole = kind === 'policy' ? access.policies.get(idOf(address)) : undefined
-    if (whole === undefined) return false
-    const stored = storedPolicy(actual, idOf(address))
-    if (stored === undefined) return false
-    const [wanted, rules] = [withoutIndexRules(whole), withoutIndexRules(stored)]
-    if (wanted === rules) return true
-    const older = withoutRevokedRules(wanted)
-    if (!names.includes(idOf(address))) {
-      const { rest, hasOriginals } = withoutSharedSources(hub, rules)
-      if (hasOriginals) return [wanted, older].some((text) => withoutSharedSources(hub, text).rest === rest)
-      return older.trimEnd() === rules.trimEnd()
-    }
-    const earlier = withoutIndexRules(
-      accessOf(withOperatorsProjects(hub, actual), target).policies.get(idOf(address)) ?? '',
-    )
-    return [wanted, older, earlier, withoutRevokedRules(earlier)]
-      .flatMap((text) => [text, withoutReadRole(hub, text)])
-      .some((text) => text.startsWith(rules.trimEnd()))
-  })
-  // A team's pipeline on an earlier release fails once its policy has optional rules, so the operator chooses when.
-  const upgraded = new Set<string>(
-    access.roles.flatMap(({ name, purpose }) => {
-      const stored = purpose.kind === 'team-ci' ? storedPolicy(actual, name) : undefined
-      return typeof stored === 'string' && !stored.includes(OPTIONAL_RULE) ? `policy:${name}` : []
-    }),
-  )
-  const pathOf = ({ address }: Plan['changes'][number]): string =>
-    `sys/policies/acl/${upgraded.has(address) ? operatorName(hub) : idOf(address)}`
-  const may = await capabilitiesOn(client, grown.map(pathOf), signal)
-  const left = grown.filter((one) => may(pathOf(one), 'update') === false)
-  if (left.length > 0)
-    leaveToOperator(`new rules in ${left.map(({ address }) => `policy ${idOf(address)}`).join(' and ')}`, observer)
-  const caution = "upgrade Plenum in this team's pipeline first: earlier releases refuse the new policy"
-  const changes = plan.changes.filter((one) => !left.includes(one))
-  return { ...plan, changes: changes.map((one) => (upgraded.has(one.address) ? { ...one, caution } : one)) }
 }
 
 function leaveToOperator(what: string, observer: Observer): void {

@@ -3,20 +3,14 @@
  * migrating to or from team isolation.
  */
 import { readLayout, unlessDenied } from '../apply/index.ts'
-import {
-  excludedCopies,
-  type Hub,
-  type HubAccess,
-  withoutCopiesAt,
-  withoutDenials,
-  withoutRevokedRules,
-  withoutSharedSources,
-} from '../../hub/index.ts'
+import { excludedCopies, type Hub, type HubAccess, withoutCopiesAt, withoutDenials } from '../../hub/index.ts'
 import { interruptionOf, type Plan, sameSettings } from '../plan/index.ts'
 import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type OperationOptions, warn } from '../runtime/observer.ts'
-import { withoutIndexRules } from '../../hub/access/index-rules.ts'
+import type { OperationOptions } from '../runtime/observer.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { needsUpgrade } from '../runtime/environment-record.ts'
+import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 const wholeHub = (): string => `ask the hub's operator to run ${plenum('apply')} once, without --project`
@@ -44,29 +38,22 @@ export async function requireLayoutApplied(
  * @throws {CommandError | VaultError}
  */
 export async function requireSameIsolation(
-  hub: Hub,
+  { hub, target }: OpenHub,
   access: HubAccess,
-  { client, observer, signal }: OperationOptions & { readonly client: VaultClient },
+  { client, signal }: OperationOptions & { readonly client: VaultClient },
 ): Promise<void> {
   if (hub.teams === undefined) return
   for (const name of access.policies.keys()) {
     const read = await unlessDenied(() => readPolicy(client, name, signal))
     if (read === 'hidden') continue
-    const stored = withoutIndexRules(withoutDenials(read ?? ''))
-    const rules = withoutIndexRules(withoutCopiesAt(hub, access, excludedCopies(stored)).policies.get(name) ?? '')
-    const { rest, hasOriginals } = withoutSharedSources(hub, stored)
-    const [wanted, there] = hasOriginals ? [withoutSharedSources(hub, rules).rest, rest] : [rules, stored]
-    if (![wanted, withoutRevokedRules(wanted)].some((text) => sameSettings({ rules: text }, { rules: there })))
-      throw wholeHubFirst(
-        `policy ${name} must be updated: the project is new, or the entries that it shares or reads have changed`,
-      )
-    if (hasOriginals)
-      warn(
-        observer,
-        `policy ${name} lets a team read old versions of a shared entry, from before the entry was shared`,
-        wholeHub(),
-        'teams-older-versions',
-      )
+    const stored = withoutDenials(read ?? '')
+    const rules = withoutCopiesAt(hub, access, excludedCopies(stored)).policies.get(name) ?? ''
+    if (sameSettings({ rules }, { rules: stored })) continue
+    if (read !== undefined && (await needsUpgrade({ hub, target, client, signal })) !== false)
+      throw upgradeNeeded(`policy ${name}`)
+    throw wholeHubFirst(
+      `policy ${name} must be updated: the project is new, or the entries that it shares or reads have changed`,
+    )
   }
 }
 

@@ -17,10 +17,7 @@ export function loginStateOf(entry: Entry, { by }: RotationRule, rotatedAt: numb
   if (by === 'generate' || stored === undefined || !isLive(stored)) return null
   const mark = readLoginMark(stored.customMetadata)
   if (mark !== undefined) return mark.version === versionOf(entry) ? mark.state : 'untested'
-  if (rotatedAt === null) return null
-  // Earlier Plenum releases did not store the test result in the entry's metadata. Infer the result by checking whether
-  // the last rotation wrote the entry's latest version.
-  return stored.versions.at(-1)?.createdAt === rotatedAt ? 'works' : 'untested'
+  return rotatedAt === null ? null : 'untested'
 }
 
 /**

@@ -1,10 +1,5 @@
-/**
- * Decides which secrets backend an environment gets if plenum.yaml names none.
- *
- * Invariant: Airflow does not start with a class that it cannot import. So an environment that was set up with the
- * provider's class keeps it, as an undefined `airflow.backend`, until its Airflow has imported Plenum's.
- */
-import { BACKEND, type BackendChoice, PLENUM_BACKEND } from '../../airflow/settings.ts'
+/** Decides which secrets backend an environment gets if plenum.yaml names none. */
+import { BACKEND, type BackendChoice } from '../../airflow/settings.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Hub, HubFiles, VaultTarget } from '../../hub/index.ts'
 import { withSettings } from '../../hub/pages.ts'
@@ -17,34 +12,22 @@ interface Opened {
   readonly target: VaultTarget
   readonly files: HubFiles
   readonly run: RunFolder
-  readonly lacksBackendKey?: boolean
 }
 
-interface Evidence {
-  /** The text of the environment's settings file on this machine. */
-  readonly settings: string
-  /** Whether the settings are in a committed compose or values file, which only `adopt` changes. */
-  readonly isAdopted: boolean
-  /** Whether the environment's record in Vault allows Plenum's class. Undefined if there is none, or it was not read. */
-  readonly isAllowed: boolean | undefined
+/**
+ * The default is Plenum's. But Airflow does not start with a class that it cannot import, so existing settings keep the
+ * provider's, as an undefined `airflow.backend`, until `plenum upgrade` sets the key.
+ */
+export function withDefaultBackend<T extends Opened>(open: T): T {
+  const { hub, target, run, environment, files } = open
+  // Adopt's settings are in a committed compose or values file.
+  if (hub.airflow.backend !== undefined || hub.airflow.compose === true || target.chartValues !== undefined) return open
+  return Buffer.from(files.read(run.airflowEnv(environment)) ?? '').includes(BACKEND)
+    ? open
+    : withBackend(open, 'plenum')
 }
 
-function impliedBackend({ settings, isAdopted, isAllowed }: Evidence): 'plenum' | undefined {
-  if (settings.includes(PLENUM_BACKEND)) return 'plenum'
-  if (isAdopted) return undefined
-  return (isAllowed ?? !settings.includes(BACKEND)) ? 'plenum' : undefined
-}
-
-/** Does nothing if plenum.yaml has the key. Before you hand out settings, use `withRecordedBackend`. */
-export function withImpliedBackend<T extends Opened>(open: T, isAllowed?: boolean): T {
-  const { hub, target, run, environment, files, lacksBackendKey } = open
-  if (lacksBackendKey !== true) return open
-  const settings = Buffer.from(files.read(run.airflowEnv(environment)) ?? '').toString()
-  const isAdopted = hub.airflow.compose === true || target.chartValues !== undefined
-  return withBackend(open, impliedBackend({ settings, isAdopted, isAllowed }))
-}
-
-export function withBackend<T extends Opened>(open: T, backend: BackendChoice | undefined): T {
+export function withBackend<T extends Opened>(open: T, backend: BackendChoice): T {
   const { airflow } = open.hub
   return airflow.backend === backend
     ? open

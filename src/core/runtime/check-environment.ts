@@ -8,23 +8,23 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { declaredName, isConfined, locationUnder, OWN_ROOT } from '../../hub/index.ts'
 import { mountedFolders } from '../../hub/access/access-policies.ts'
-import { environmentPath } from '../../hub/access/record-rules.ts'
-import { listSecrets, lookupSelf, type VaultClient, VaultError } from '../../vault/index.ts'
+import { listSecrets, lookupSelf, type VaultClient } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/unreadable.ts'
-import {
-  changeRecord,
-  isWithoutMount,
-  readRecord,
-  type RecordTarget,
-  type VaultRecord,
-} from '../records/vault-record.ts'
+import { changeRecord } from '../records/vault-record.ts'
 import { checkFolders } from './check-folders.ts'
 import type { Endpoint } from './endpoint.ts'
 import { locationOf, rememberLocation } from './last-location.ts'
 import { type Observer, warn } from './observer.ts'
 import { type OpenHub } from './open-hub.ts'
-import { withImpliedBackend } from './backend-choice.ts'
-import { isSetUp, wasApplied } from './set-up.ts'
+import {
+  ENVIRONMENT_RECORD,
+  type Owner,
+  REPLACEABLE,
+  REVISION,
+  readOwner,
+  wasAppliedUnrecorded,
+} from './environment-record.ts'
+import { isSetUp } from './set-up.ts'
 import { firstOnServer, knownElsewhere, namesAddress, rivalsOf, strayedInto } from './whereabouts.ts'
 import { ignoring } from '../../vault/errors.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -39,35 +39,7 @@ export interface Connected extends OpenHub {
 /** `claim` is a write after the user has said that this Vault is the environment's. `none` has no token. */
 export type Intent = 'none' | 'read' | 'write' | 'claim'
 
-interface Owner {
-  readonly hub?: string
-  readonly environment?: string
-  /** Set if the environment gets Plenum's backend although plenum.yaml names none: see backend-choice.ts. */
-  readonly backend?: 'plenum'
-  /** The folders that were found to be no other hub's, separated by spaces. */
-  readonly folders?: string | undefined
-}
-
-const ENVIRONMENT_RECORD: VaultRecord<Owner> = {
-  pathOf: environmentPath,
-  schema: {
-    safeParse: ({ hub, environment, backend, folders }) =>
-      typeof hub === 'string' && typeof environment === 'string'
-        ? {
-            data: {
-              hub,
-              environment,
-              ...(backend === 'plenum' && { backend }),
-              ...(typeof folders === 'string' && { folders }),
-            },
-          }
-        : {},
-  },
-  empty: {},
-}
-
 const askOperator = (): string => `ask the hub's operator to run ${plenum('apply')}`
-const REPLACEABLE = { ...ENVIRONMENT_RECORD, ifDamaged: (): Owner => ({}) }
 
 /** What the check found, for each client that may write. */
 const found = new WeakMap<VaultClient, 'recorded' | 'hidden' | 'set-up' | 'empty'>()
@@ -144,8 +116,7 @@ export async function recordEnvironment(session: Connected, intent: Intent = 'wr
   const folders = checkedFolders.get(client)
   checkedFolders.delete(client)
   const write = async (): Promise<void> => {
-    const isImplied = session.lacksBackendKey === true && hub.airflow.backend === 'plenum'
-    const isNew = isImplied && (await wasApplied(hub, client)) === false
+    const isNew = !(await wasAppliedUnrecorded(session))
     await changeRecord(replaces ? REPLACEABLE : ENVIRONMENT_RECORD, session, (owner): Owner | undefined => {
       if (owner.environment === environment)
         return folders === undefined || folders === owner.folders ? undefined : { ...owner, folders }
@@ -155,7 +126,7 @@ export async function recordEnvironment(session: Connected, intent: Intent = 'wr
         hub: declaredName(hub),
         environment,
         folders: folders ?? owner.folders,
-        ...(isNew && { backend: 'plenum' }),
+        ...(isNew && owner.environment === undefined && { revision: REVISION }),
       }
     })
   }
@@ -167,24 +138,6 @@ export async function recordEnvironment(session: Connected, intent: Intent = 'wr
     warn(observer, 'this token is not allowed to record the environment', askOperator(), 'apply-left-to-operator')
   found.set(client, 'recorded')
   if (endpoint.kind === 'remote') rememberLocation(session, locationOf(session, endpoint), observer)
-}
-
-/** Lets an environment switch whose Airflow has imported Plenum's backend. @throws {VaultError} */
-export function recordBackend(session: Connected): Promise<void> {
-  return changeRecord(ENVIRONMENT_RECORD, session, (owner): Owner | undefined =>
-    owner.environment === undefined || owner.backend !== undefined ? undefined : { ...owner, backend: 'plenum' },
-  )
-}
-
-/** This machine's files cannot show that another machine has set the environment up, or that it may switch. */
-export async function withRecordedBackend(
-  open: OpenHub,
-  { client, signal }: Omit<RecordTarget, 'hub'>,
-): Promise<OpenHub> {
-  if (open.lacksBackendKey !== true) return open
-  const owner = await readOwner({ hub: open.hub, client, signal }, REPLACEABLE)
-  const isKnown = owner !== 'hidden' && owner.environment !== undefined
-  return withImpliedBackend(open, isKnown ? owner.backend !== undefined : undefined)
 }
 
 /**
@@ -201,18 +154,6 @@ export async function claimEnvironment(
     throw new CommandError('apply-unconfirmed', 'nothing was changed', { hint: 'answer yes to claim the Vault' })
   if (owner === 'hidden' || owner.hub !== undefined || (await isSetUp(session.hub, session.client)) === true)
     await recordEnvironment(session, 'claim')
-}
-
-async function readOwner(at: RecordTarget, record = ENVIRONMENT_RECORD): Promise<Owner | 'hidden'> {
-  try {
-    return (await readRecord(record, at)).content
-  } catch (error) {
-    // A failed login is reported at once, because repeating it can lock the role.
-    if (!(error instanceof VaultError) || error.method !== 'GET') throw error
-    if (isWithoutMount(error)) return {}
-    if (error.code === 'vault-denied') return 'hidden'
-    throw error
-  }
 }
 
 /** Detects a prefix that was added to an existing environment, whose secrets would all be generated again. */

@@ -39,7 +39,7 @@ import { serviceRecords } from './service/store.ts'
 import { findServed, type Served, serving, withWriterOutside } from './served.ts'
 import { loadCachedHub } from './hub-cache.ts'
 import { errorMessage } from '../../base/findings/coded-error.ts'
-import { withImpliedBackend } from './backend-choice.ts'
+import { withDefaultBackend } from './backend-choice.ts'
 import { withSettings } from '../../hub/pages.ts'
 
 export * from './find-hub.ts'
@@ -150,7 +150,7 @@ export function openHubText(
   if (target === undefined) throw unknownEnvironment(hub, environment)
   const hasMixedHistory = target.kind === 'embedded' && isMixed(data(), stores, environment)
   const served = findServed({ hub, config })
-  const open = withImpliedBackend({
+  const open = withDefaultBackend({
     hub,
     environment,
     target,

@@ -1,4 +1,4 @@
-/** Recognizes a hub that an earlier release set up, which left no record of the environment. */
+/** Recognizes a hub in a Vault whose environment record is missing, or hidden from the token. */
 import { catalogFolder, type Hub, operatorName } from '../../hub/index.ts'
 import { listSecrets, readPolicy, type VaultClient, VaultError } from '../../vault/index.ts'
 

@@ -7,7 +7,6 @@ import { accessOf, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
 import { warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import { servesPage } from '../../core/credentials/airflow-files.ts'
-import { withRecordedBackend } from '../../core/runtime/check-environment.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
 import { issueOne, canKeepSecretId, issuerId } from '../../core/credentials/credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -77,7 +76,6 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
         [...held, ...first],
         [...roles, ...first.map(({ credential }) => credential.role)],
       )
-      const forFiles = first.length === 0 ? hub : await withRecordedBackend(hub, { client, signal })
       const clusterId = await issuerId(endpoint)
       const pending = await readPending({ hub: hub.hub, target: hub.target, client, signal })
       for (const holding of holdings) {
@@ -124,8 +122,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           deny(`cannot issue a new secret ID for role ${role} while the role is revoked`, 'lift the revocation first')
           continue
         }
-        const undelivered =
-          isFirst && preview !== undefined ? [] : undeliveredFiles(forFiles, endpoint, holding, isFirst)
+        const undelivered = isFirst && preview !== undefined ? [] : undeliveredFiles(hub, endpoint, holding, isFirst)
         const isPending = preview !== undefined && (fresh || undelivered.length > 0)
         if (preview === undefined) writeClientFiles(undelivered)
         else if (isPending && isPluginRole(declared))

@@ -16,7 +16,6 @@ import { findProgram } from '../../base/system/programs.ts'
 import { airflowCredentialFiles } from '../../core/credentials/airflow-files.ts'
 import { type AirflowLogin, withAirflowSettings } from '../../core/credentials/airflow-login.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
-import { withImpliedBackend } from '../../core/runtime/backend-choice.ts'
 import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { type InstalledAirflow, PROVIDER_PACKAGE, probeAirflow, pythonOf } from '../../core/runtime/find-python.ts'
 import { describeHolder, type Identity, identify } from '../../core/runtime/identity.ts'
@@ -77,9 +76,7 @@ export async function runWithAirflow(
     const complete = async () => held && ((await options.complete?.(held.report)) ?? held.report)
     const report = await (held?.within?.(complete) ?? complete())
     const endpoint = held?.endpoint ?? (await endpointOf(hub))
-    // Starting a local Vault may have switched the settings file.
-    const current = withImpliedBackend(hub)
-    return await withAirflowSettings(current, { endpoint, project, installed, signal }, async (login) => {
+    return await withAirflowSettings(hub, { endpoint, project, installed, signal }, async (login) => {
       if (login.own !== undefined) {
         const { identity } = login.own
         requireReader(hub, identity, project, observer)

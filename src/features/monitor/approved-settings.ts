@@ -4,7 +4,6 @@ import { parseRecord } from '../../base/json/record.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { HEARTBEAT } from '../../core/health/maintenance.ts'
 import { changeRecord, readRecord, type VaultRecord } from '../../core/records/vault-record.ts'
-import { declarationsDigest } from '../../core/schedule/declarations.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { type PinnedChange, pinnedChanges, type PinnedSettings } from '../../hub/formats/pinned-changes.ts'
 
@@ -26,13 +25,10 @@ export async function reviewSettings(session: Session, pinned: PinnedSettings): 
   const { content, cas } = await readRecord(APPROVED, session)
   const before = z.record(z.string(), z.string()).safeParse(parseRecord(content.json)).data
   const changes = pinnedChanges(before ?? {}, pinned)
-  if (cas > 0) return { changes, isFirst: false }
-  // An earlier release kept no record, so only the running service can tell that nothing changes.
-  const beat = await readRecord(HEARTBEAT, session)
-  return { changes, isFirst: beat.cas === 0 || beat.content?.declarations === declarationsDigest(session) }
+  return { changes, isFirst: cas === 0 && (await readRecord(HEARTBEAT, session)).cas === 0 }
 }
 
-/** Whether an invitation has sent the host unseal shares. Earlier releases did not record that. */
+/** Whether an invitation has sent the host unseal shares. */
 export async function wasSentShares(session: Session, host: string): Promise<boolean> {
   return (await readRecord(APPROVED, session)).content.withShares?.includes(host) === true
 }

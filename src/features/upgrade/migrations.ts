@@ -1,4 +1,6 @@
 /** Every migration, in the order in which their steps run. */
+import { upgradeBackend } from './backend.ts'
 import type { Migration } from './migration.ts'
+import { upgradeVault } from './vault.ts'
 
-export const MIGRATIONS: readonly Migration[] = []
+export const MIGRATIONS: readonly Migration[] = [upgradeBackend, upgradeVault]

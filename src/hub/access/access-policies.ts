@@ -247,7 +247,7 @@ export const MOUNT_RULES: readonly PolicyRule[] = [
   mayRead('sys/auth', 'see which auth methods are enabled'),
 ]
 
-export const SOURCE = 'a value is copied from here'
+const SOURCE = 'a value is copied from here'
 
 /**
  * Returns the policy rules for reading the source paths of `vault` references in plenum.yaml. Paths inside `folders`

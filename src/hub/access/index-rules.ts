@@ -1,18 +1,14 @@
 /**
  * The policy rules needed to update the web UI's indexes and change lists (see `formats/entry-index.ts`). Pure.
  *
- * Invariant: these rules are optional, and grant no access to entries. `plenum apply` still runs if they are missing or
- * outdated in Vault.
+ * Invariant: these rules grant no access to entries.
  */
 import { changeListPath, indexPath, WHOLE_HUB } from '../formats/entry-index.ts'
 import type { Hub } from '../hub.ts'
 import { ownFolder, vaultNameOf } from '../layout.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-/**
- * The first comment line of every optional rule. Released versions ignore rules with exactly this line when they
- * compare policies, so a whole hub's pipeline that is pinned to one keeps working after a newer version adds such rules.
- */
+/** The first comment line of the rules for Plenum's own records. Changing it outdates every stored policy. */
 export const OPTIONAL_RULE = "keep the web UI's index current"
 const why = OPTIONAL_RULE
 const capabilities = ['create', 'read', 'update'] as const
@@ -43,9 +39,4 @@ export function indexRules(hub: Hub, project: string): PolicyRule[] {
  */
 export function rotationDatesRule(hub: Hub): PolicyRule {
   return { path: { below: `${hub.vault.mount}/data/${ownFolder(hub)}/rotation/records` }, capabilities: ['read'], why }
-}
-
-export function withoutIndexRules(text: string): string {
-  const blocks = text.trimEnd().split('\n\n')
-  return `${blocks.filter((block) => !block.startsWith(`# ${why}\n`)).join('\n\n')}\n`
 }

@@ -58,7 +58,7 @@ export function isGrantPolicy(hub: PeopleHub, name: string): boolean {
   return PERSON_ROLES.some((role) => isPolicyOfRole(hub, role, name))
 }
 
-export function isPolicyOfRole(hub: PeopleHub, role: PersonRole, name: string): boolean {
+function isPolicyOfRole(hub: PeopleHub, role: PersonRole, name: string): boolean {
   return `${name}-`.startsWith(`${namePrefix(hub)}${role}-`)
 }
 
@@ -239,18 +239,6 @@ function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     )
     .toSorted((a, b) => (a.path < b.path ? -1 : 1))
     .flatMap((entry) => rules((start) => ({ exact: `${start}/${entry.path}` }), entry.project))
-}
-
-/**
- * Converts a policy to the text that Plenum wrote before the `read` role existed. This lets pipelines keep working
- * while Vault still has the older policy.
- */
-export function withoutReadRole(hub: Hub, text: string): string {
-  const isNew = (block: string): boolean =>
-    block.startsWith(`# ${SHARED_ENTRIES}\n`) ||
-    isPolicyOfRole(hub, 'read', /^path "sys\/policies\/acl\/(.*)" \{$/m.exec(block)?.[1] ?? '')
-  const blocks = text.trimEnd().split('\n\n')
-  return `${blocks.filter((block) => !isNew(block)).join('\n\n')}\n`
 }
 
 export function catalogRules(hub: Hub, project: string, capabilities: PolicyRule['capabilities']): PolicyRule[] {

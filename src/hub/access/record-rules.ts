@@ -1,7 +1,7 @@
 /**
  * The paths of the records that coordinate a hub's writers, and the policy rules for them. Pure.
  *
- * Invariant: these rules are optional, and let no login read or write more entries. A login without them gets a warning.
+ * Invariant: these rules let no login read or write more entries. A login without them gets a warning.
  */
 import { catalogFolder } from '../formats/catalog-format.ts'
 import { heartbeatPath } from '../formats/heartbeat-format.ts'

@@ -21,12 +21,3 @@ export function revokedRulesOfProject(hub: Hub, project: string): PolicyRule[] {
     mayRead(`${hub.vault.mount}/data/${revokedPath(hub, { kind, project })}`, WHY),
   )
 }
-
-/**
- * Removes the rules for revoked values from a policy, which gives the text that older releases wrote. Pipelines keep
- * working with the older policy until an operator runs `plenum apply`.
- */
-export function withoutRevokedRules(text: string): string {
-  const blocks = text.trimEnd().split('\n\n')
-  return `${blocks.filter((block) => !block.startsWith(`# ${WHY}\n`)).join('\n\n')}\n`
-}

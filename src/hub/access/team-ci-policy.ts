@@ -11,16 +11,7 @@
  * When another team shares an entry, the pipeline can read only the copy. Access to the owner's path would also reveal
  * the versions from before the entry was shared, because Vault cannot restrict access by version.
  */
-import {
-  CI_ON_ENTRIES,
-  entryRules,
-  mayRead,
-  MOUNT_RULES,
-  POLICIES,
-  ROLES,
-  SOURCE,
-  sourceRules,
-} from './access-policies.ts'
+import { CI_ON_ENTRIES, entryRules, mayRead, MOUNT_RULES, POLICIES, ROLES, sourceRules } from './access-policies.ts'
 import type { Hub } from '../hub.ts'
 import { foldersOfProject, objectPath, SHARED, vaultNameOf } from '../layout.ts'
 import type { PolicyRule } from './policy-text.ts'
@@ -97,23 +88,6 @@ export function sharedSources(hub: Hub, project: string): Map<string, string> {
       return copy === undefined ? [] : [[path, copy] as const]
     }),
   )
-}
-
-/**
- * Removes the rules for reading other teams' shared entries from a pipeline policy, so that a comparison ignores those
- * rules.
- *
- * Earlier releases granted access to the owner's path instead of the shared copy. A pipeline must keep working with
- * such a policy until `plenum apply` runs for the whole hub.
- */
-export function withoutSharedSources({ vault }: Hub, text: string): { rest: string; hasOriginals: boolean } {
-  const blocks = text.trimEnd().split('\n\n')
-  const isOnOriginal = (block: string): boolean =>
-    [vault.connections, vault.variables].some((folder) =>
-      block.startsWith(`# ${SOURCE}\npath "${vault.mount}/data/${folder}/`),
-    )
-  const rest = blocks.filter((block) => !isOnOriginal(block) && !block.startsWith(`# ${SHARED_SOURCE}\n`))
-  return { rest: `${rest.join('\n\n')}\n`, hasOriginals: blocks.some(isOnOriginal) }
 }
 
 /** Reads a team's pipeline policy and returns the paths that it grants for copies of shared entries. */

@@ -45,7 +45,7 @@ const invite = (host: string, environment?: string): string =>
 
 /** Starts the digest of a service that runs in Kubernetes. The web UI has no other way to tell. */
 export const KUBERNETES_DIGEST = 'kubernetes:'
-/** Marks a digest of the pinned settings. The digests of earlier releases cover every entry, and cannot be compared. */
+/** Marks a digest of the pinned settings. */
 export const PINNED_DIGEST = 'pinned:'
 export const redeployHint = (environment?: string): string =>
   `run ${plenum('monitor manifests', environment)}, then apply the folder that it writes`
@@ -151,15 +151,7 @@ function outdatedOf(
   { host, declarations }: Heartbeat,
   { applied, checkout, environment }: ExpectedDeclarations,
 ): StatusFinding[] {
-  const isComparable = (digest: string): boolean =>
-    digest.includes(PINNED_DIGEST) === declarations.includes(PINNED_DIGEST)
-  if (!declarations.includes(PINNED_DIGEST) && !isComparable(checkout ?? applied ?? '')) {
-    const message = `the service on ${host} runs an earlier release, which does not learn of new entries`
-    return [
-      { state: 'note', message, hint: `upgrade Plenum there, then ${update(host, checkout ?? applied, environment)}` },
-    ]
-  }
-  if (applied !== undefined && isComparable(applied) && applied !== declarations)
+  if (applied !== undefined && applied !== declarations)
     return [
       problem(
         `the service on ${host} has an outdated plenum.yaml: a rule, key or setting has changed`,

@@ -115,7 +115,7 @@ describe('with an external Vault', () => {
     return [...new Set(results.map(({ subject, state }) => `${subject} ${state}`))]
   }
 
-  it("accepts an earlier release's files, and a previous secret ID until it is retired", async () => {
+  it('accepts files in another layout, and a previous secret ID until it is retired', async () => {
     const hub = await newHub()
     const kwargs = hub.file('airflow', 'backend_kwargs.json')
     const makeOld = set({ secret_id: read(hub.file('airflow', 'secret_id')), use_team_secrets_path: undefined })
@@ -124,9 +124,6 @@ describe('with an external Vault', () => {
     makeOld(kwargs)
     replace(/^AIRFLOW/gm, "# Airflow's\nexport AIRFLOW")(hub.file('airflow', 'airflow.env'))
     expect(await states(hub, checkRoleFiles)).toEqual(['airflow ok', 'project-shop ok'])
-    rmSync(hub.file('airflow', 'airflow.env'))
-    rmSync(hub.file('project-shop', 'service.json'))
-    expect(await states(hub, checkRoleFiles)).toEqual(['airflow warning', 'project-shop warning'])
 
     writeFileSync(kwargs, current)
     await retireCredentials(hub.open(), ['airflow'], agreeing())

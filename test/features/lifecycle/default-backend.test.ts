@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { BACKEND, PLENUM_BACKEND } from '../../../src/airflow/settings.ts'
+import { withoutRevision } from '../../support/earlier-vault.helper.ts'
 import { withEveryLogin } from '../../support/every-login.helper.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 import { openTarget } from '../../support/target.helper.ts'
@@ -33,6 +34,7 @@ projects: { shop: { variables: { day: monday } } }
   return {
     declare,
     settings,
+    run,
     async up() {
       const { status, stderr } = await withEveryLogin(place.hub, 'prod', () => run('up --yes'))
       expect(status, stderr).toBe(0)
@@ -68,27 +70,32 @@ it.for([
   }
 })
 
-it('keeps the settings of a hub that was set up without it, on every machine, and fails `status`', async () => {
+it("keeps the provider's class, and fails `status` on every machine, until the upgrade sets the key", async () => {
   const name = vault.unique('old')
   const first = checkout(name, 'version: "3.3", provider: "4.8", backend: provider')
   await first.up()
+  await withoutRevision(vault, name)
   expect(await first.status()).toEqual([0, []])
   const before = first.settings()
   first.declare('version: "3.3", provider: "4.8"')
-  const second = checkout(name)
-  for (const hub of [first, second]) {
-    expect(await hub.status()).toEqual([1, ['backend']])
-    expect(await hub.up()).toBe(BACKEND)
-    expect(await hub.status()).toEqual([1, ['backend']])
-  }
+  for (const hub of [first, checkout(name)]) expect(await hub.status()).toEqual([1, ['backend']])
+  expect(await first.up()).toBe(BACKEND)
+  expect((await first.run('credentials renew airflow')).status).toBe(0)
   expect(first.settings()).toBe(before)
 
-  const sample = readFileSync(join(import.meta.dirname, '../../older-hubs/environment-1/with-backend.json'), 'utf8')
-  const data = { ...JSON.parse(sample), hub: name }
-  await vault.request('POST', `${name}/data/plenum/${name}/environment`, { body: { data } })
-  expect(await first.status()).toEqual([1, ['backend']])
+  expect((await first.run('upgrade --yes')).stdout).toContain('set airflow.backend to plenum')
   expect(await first.up()).toBe(PLENUM_BACKEND)
   expect(await first.status()).toEqual([0, []])
+})
+
+it('reads the revision of a stored record', async () => {
+  const name = vault.unique('stored')
+  const hub = checkout(name)
+  await hub.up()
+  const sample = readFileSync(join(import.meta.dirname, '../../older-hubs/environment-1/with-revision.json'), 'utf8')
+  const data = { ...JSON.parse(sample), hub: name }
+  await vault.request('POST', `${name}/data/plenum/${name}/environment`, { body: { data } })
+  expect(await hub.run('upgrade')).toMatchObject({ status: 0, stdout: '' })
 })
 
 it('fails `status` for an Airflow that is too old for it', async () => {

@@ -275,15 +275,14 @@ describe('a reference to a shared entry', () => {
     },
   )
 
-  it("works with the policy of an earlier release, until the hub's pipeline narrows it", async () => {
+  it("refuses a policy that reads the owner's entry, until the hub's pipeline narrows it", async () => {
     const hub = await declare((await apart()).edit('symbols: AAPL', SHARED), copying('first')).up()
     const name = `plenum-${hub.name}-ci-analytics`
     const earlier = (await readPolicy(hub.target.client, name))
       .replace('from this shared copy', 'from here')
       .replace('variables/shared/symbols', 'variables/trading/symbols')
     await writePolicy(hub.target.client, name, earlier)
-    expect((await asTeam(declare(hub, copying('second')))).applied?.notDone).toEqual([])
-    expect(await hub.read('variables/analytics/second')).toEqual({ value: 'MSFT' })
+    await expect(asTeam(declare(hub, copying('second')))).rejects.toMatchObject({ code: 'teams-whole-hub-first' })
     await asCi(hub)
     expect(await hub.read('variables/trading/symbols?version=1', 'ci-analytics')).toBe(403)
   })

@@ -3,8 +3,7 @@
  * OpenBao.
  */
 import { expect, it } from 'vitest'
-import { isApplied, type OperationEvent } from '../../../src/api/index.ts'
-import { deletePolicy, readPolicy, writePolicy } from '../../../src/vault/index.ts'
+import { readPolicy } from '../../../src/vault/index.ts'
 import { field } from '../../support/target.helper.ts'
 import { PROJECTS, TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
@@ -97,23 +96,6 @@ it.each(['together', 'apart'])(
   },
 )
 
-it('lets a pipeline that predates the `read` role write the other policies', async () => {
-  const hub = await new TeamsHub().declare({ teams: 'together' }).up()
-  const { client } = hub.target
-  const named = (policy: string) => `plenum-${hub.name}-${policy}`
-  const blocks = (await readPolicy(client, named('ci')))?.split('\n\n') ?? []
-  await writePolicy(client, named('ci'), blocks.filter((block) => !block.includes(named('read'))).join('\n\n'))
-  for (const policy of ['read', 'read-trading', 'read-analytics']) await deletePolicy(client, named(policy))
-  const codes: unknown[] = []
-  const observer = { tell: (event: OperationEvent) => void (event.kind === 'warning' && codes.push(event.code)) }
-  hub.edit('day:', 'fresh:')
-  expect(isApplied(await hub.withToken(await tokenWith(hub, 'ci'), () => hub.apply({ observer })))).toBe(true)
-  expect(codes.filter((code) => code === 'apply-left-to-operator')).toHaveLength(2)
-  expect(await readPolicy(client, named('edit-analytics'))).toContain('variables/fresh')
-  await hub.apply()
-  expect(await readPolicy(client, named('read-analytics'))).toContain('variables/fresh')
-})
-
 it("denies a project new ids that match another project's prefix, and denies a removed project everything", async () => {
   const projects = 'desk: { variables: { a: x } }\ndesk-eu: { variables: { b: x } }'
   const hub = await new TeamsHub().declare({ teams: 'together', projects }).up()
@@ -137,32 +119,6 @@ it('writes a catalog in parts, without secrets, and only when it has changed', a
   expect(entries[0]).toMatchObject({ id: 'broker', fields: { password: { kind: 'generate' } } })
   const { password } = (await hub.read('connections/trading/broker')) as { password: string }
   expect(JSON.stringify(entries)).not.toContain(password)
-})
-
-it('lets the CI of an older hub apply as before, and leaves the rest to the operator', async () => {
-  const hub = await new TeamsHub().declare({ teams: 'together' }).up()
-  const { client } = hub.target
-  for (const [role, firstNew] of [
-    ['ci', '# catalogs'],
-    ['operator', '# names of fields'],
-  ] as const) {
-    const name = `plenum-${hub.name}-${role}`
-    await writePolicy(client, name, (await readPolicy(client, name))?.split(firstNew)[0] ?? '')
-  }
-  await deletePolicy(client, `plenum-${hub.name}-review`)
-  const applyAs = async (role: string) => {
-    const codes: unknown[] = []
-    const observer = { tell: (event: OperationEvent) => void (event.kind === 'warning' && codes.push(event.code)) }
-    expect(isApplied(await hub.withToken(await tokenWith(hub, role), () => hub.apply({ observer })))).toBe(true)
-    return codes
-  }
-  hub.edit('AAPL', 'MSFT')
-  expect(new Set(await applyAs('ci'))).toEqual(new Set(['apply-left-to-operator']))
-  expect(await hub.read('variables/symbols')).toEqual({ value: 'MSFT' })
-  expect(await applyAs('operator')).toEqual([])
-  hub.edit('symbols: MSFT', 'fresh: x')
-  expect(await applyAs('ci')).toEqual([])
-  expect(await readPolicy(client, `plenum-${hub.name}-edit-trading`)).toContain('variables/fresh')
 })
 
 it('records who wrote each version', async ({ skip }) => {

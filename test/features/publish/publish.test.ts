@@ -5,7 +5,6 @@ import { assert, describe, expect, it } from 'vitest'
 import { rotateDue } from '../../../src/features/rotate/rotate.ts'
 import { listUses } from '../../../src/features/uses/list.ts'
 import type { ChangeList, EntryIndex, IndexedEntry } from '../../../src/hub/formats/entry-index.ts'
-import { withoutIndexRules } from '../../../src/hub/access/index-rules.ts'
 import { isApplied, type PlanHubOptions, silent } from '../../../src/api/index.ts'
 import { startBetween } from '../../support/between.helper.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
@@ -327,15 +326,4 @@ describe('rotation', () => {
     const { version, at } = (await hub.row('key'))?.newest ?? {}
     expect([version, (await stateOf(hub))?.rotatedAt]).toEqual([2, at])
   })
-})
-
-it('lets a pipeline apply while the policies are those of an older release', async () => {
-  const hub = await applied('together', WITH_RULE)
-  for (const name of ['ci', 'sync', 'edit', 'replace-trading']) await hub.policy(name, withoutIndexRules)
-  await hub.as('replace-trading', () => hub.set('broker', 'password', `${CANARY}-2`))
-  const warnings = await hub.edit('AAPL', 'MSFT').as('ci', () => hub.warnings())
-  expect(warnings).toContainEqual(
-    expect.stringMatching(/is not allowed to write new rules in policy \S+-ci and policy \S+-sync$/),
-  )
-  expect((await hub.row('symbols'))?.newest?.version).toBe(2)
 })

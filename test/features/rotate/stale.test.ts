@@ -88,13 +88,11 @@ it("accepts the user's confirmation for an entry that is rotated by hand", async
   expect(await alerts(hub)).toEqual([])
 })
 
-it('uses the time of the newest version for an entry that an earlier release rotated', async () => {
+it('counts a rotated entry without a test result as untested', async () => {
   const hub = await start()
   await hub.rotate('api', NOW)
   const path = `${hub.name}/metadata/airflow/connections/trading/api`
   await hub.target.request('POST', path, { body: { custom_metadata: { hub: hub.name } } })
-  expect(await hub.run(listRotations)).toMatchObject([{ login: 'works' }])
-  await hub.write('connections/trading/api', { conn_type: 'http', password: FIRST })
   expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:api'])
 })
 

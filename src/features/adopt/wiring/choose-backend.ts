@@ -19,7 +19,6 @@ export function withChosenBackend(
   project: Project,
   survey: Survey,
   route: VaultRoute,
-  wasWired: boolean,
 ): VaultRoute & { readonly refusal?: NotWirable } {
   const { hub, lacksBackendKey } = route.hub
   const { backend, version } = hub.airflow
@@ -28,15 +27,6 @@ export function withChosenBackend(
     .airflow()
     .some((one) => one.environment.get('AIRFLOW__SECRETS__BACKEND')?.reveal() === PLENUM_BACKEND)
   const why = hasClass ? undefined : obstacle(project, survey, version)
-  const isInUse = wasWired || (backend === undefined && project.deployment.kind === 'elsewhere')
-  // The trial reverts the edits unless the containers import the class.
-  const isTried = why === undefined && project.hasContainers && survey.observed.unasked === undefined
-  if (lacksBackendKey === true && isInUse && !hasClass && !isTried) {
-    const because = why ?? survey.observed.unasked?.why ?? 'adopt cannot ask it'
-    const text = `keeps its secrets backend, because ${because}. See docs/reference/secrets-backend.md#switch-an-existing-hub`
-    project.draft.remarks.push({ where: 'Airflow', text })
-    return { ...route, hub: withBackend(route.hub, undefined) }
-  }
   if (why !== undefined) return { ...route, refusal: backendRefusal(why, version) }
   if (lacksBackendKey !== true) return route
   const declare = (text: string): string => setValue(route.declare(text), ['airflow', 'backend'], 'plenum')

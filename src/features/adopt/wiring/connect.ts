@@ -80,7 +80,7 @@ export async function connect(
   const compose = project.composeCommand(survey.observed.envFiles)
   const wasWired = processesOf(project, survey.stores).every(({ readsHub }) => readsHub)
   const toVault = await routeToVault(project, survey.early, options, compose)
-  const { refusal: undeliverable, ...route } = withChosenBackend(project, survey, toVault, wasWired)
+  const { refusal: undeliverable, ...route } = withChosenBackend(project, survey, toVault)
   requireSameEnvironment(project, route)
   const way = withChosenLayout(project, route, options.vault !== undefined)
   const { keys, endpoint, hub } = way

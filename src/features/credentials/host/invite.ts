@@ -2,7 +2,6 @@
 import { relative } from 'node:path'
 import { providerOf } from '../../../airflow/index.ts'
 import { readsKwargsCommand, secretsSettings } from '../../../airflow/settings.ts'
-import { withRecordedBackend } from '../../../core/runtime/check-environment.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { type AirflowEndpoint, servesPage, settingsOptions } from '../../../core/credentials/airflow-files.ts'
@@ -61,7 +60,7 @@ export async function inviteAirflowHost(
   const external = all.flatMap((one) => (one.external ? { kind: one.kind, id: one.id } : []))
   return inSession(hub, options, 'change', async (session) => {
     const endpoint = endpointForClients(hub, session.endpoint)
-    const folder = folderOnHost(await withRecordedBackend(hub, session), roles, endpoint, options)
+    const folder = folderOnHost(hub, roles, endpoint, options)
     const files = templatesOf(filesOfRole(folder), folder.files.folder)
     const compose = hub.hub.airflow.compose === true ? composeDetails(hub, folder, roles.writer) : undefined
     // The host lists connections and variables itself, which keeps the invitation of a large hub small.

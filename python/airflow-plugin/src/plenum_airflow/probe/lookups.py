@@ -28,7 +28,6 @@ from .database import database_ids, differing_rows
 from .digest import digests_of
 from .env_vars import EnvVars, remove_env_files
 from .own_backend import (
-    can_import,
     forget_options,
     has_old_option,
     is_guard_error,
@@ -305,7 +304,6 @@ def perform_lookups(order: dict[str, Any]) -> dict[str, Any] | None:
         backend=dict(
             describe_backend(order, custom, given),
             isGuarded=guarded,
-            canImport=can_import() if guarded is None else None,
             isForWorkers=is_for_workers,
             backendFrom=settings.place(section, option),
             kwargsFrom=kwargs_setting.place,

@@ -42,14 +42,6 @@ def has_old_option() -> bool:
     )
 
 
-def can_import() -> bool:
-    try:
-        import_module(BACKEND)
-    except ImportError:
-        return False
-    return True
-
-
 def reloaded_file(backend: Any) -> str | None:
     return getattr(getattr(backend, "kwargs_file", None), "path", None)
 

@@ -1,0 +1,2 @@
+/** The exports of `admin` that other features use. */
+export { planAdminSetup } from './setup.ts'
