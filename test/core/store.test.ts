@@ -37,7 +37,7 @@ projects: { shop: {} }`)
   // The web UI fetches the hub's details from its own server and sends every request there, so stub `fetch` to act as
   // that server.
   const { fetch } = globalThis
-  const site = { hub: HUB, mount: HUB, environment: 'dev', environments: [] }
+  const site = { hub: HUB, mount: HUB, environment: 'dev', environments: [], layout: {} }
   vi.stubGlobal('fetch', async (url, init) =>
     url === '/ui/hub.json'
       ? Response.json(site)

@@ -204,9 +204,7 @@ function loginOf(
   if (by === 'generate' || history?.state !== 'there') return undefined
   const mark = readLoginMark(history.marks)
   if (mark) return mark.version === history.number ? mark.state : 'untested'
-  // Earlier releases did not store the credential test result in the entry's metadata, so fall back to the index.
-  const published = indexed?.row?.rotation?.state?.login ?? undefined
-  return published && (indexedVersion(indexed?.row, history) ? published : 'untested')
+  return indexed?.row?.rotation?.state?.login ? 'untested' : undefined
 }
 
 function dateText(time: number): string {

@@ -104,7 +104,7 @@ async function readAll(env: string): Promise<Read> {
   const hub = { teams: await teamsOf(env, stored), vaultNames: new Set(names) }
   const [first, ...rest] = stored.flatMap(({ vaultName, ...one }) => {
     try {
-      const place = { ...hub, vault: foldersOf(env, stored), vaultName, project: projectOf(vaultName) }
+      const place = { ...hub, vault: hubIn(env).vault, vaultName, project: projectOf(vaultName) }
       const { catalog, ignored: dropped } = trustCatalog(one, place)
       if (dropped.length > 0)
         report(
@@ -173,7 +173,7 @@ async function readStored(env: string, vaultName: string): Promise<Named[]> {
 }
 
 export function projectOf(vaultName: string): string {
-  return site.layout?.renamed.find((one) => one.vaultName === vaultName)?.project ?? vaultName
+  return site.layout.renamed.find((one) => one.vaultName === vaultName)?.project ?? vaultName
 }
 
 /**
@@ -186,22 +186,9 @@ export function projectOf(vaultName: string): string {
 async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['teams']> {
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'
   const claimed = stored[0]?.teams ?? 'together'
-  if (site.layout?.teams !== 'apart') return claimed
+  if (site.layout.teams !== 'apart') return claimed
   const common = await requestVault(env, 'GET', `${POLICIES}/${namePrefixIn(env)}airflow`).catch(
     expecting('absent', 'denied'),
   )
   return common === undefined ? 'apart' : claimed
-}
-
-/**
- * Returns the hub's Vault folders. If hub.json was written by an earlier release, it does not include the folders. They
- * are then taken from the catalogs, which must all agree.
- */
-function foldersOf(env: string, [first, ...rest]: readonly Named[]): Catalog['vault'] {
-  const declared = hubIn(env).vault
-  if (declared !== undefined) return declared
-  if (first && rest.every(({ vault }) => JSON.stringify(vault) === JSON.stringify(first.vault))) return first.vault
-  throw new Error(
-    'The projects’ catalogs in Vault disagree about which folders the hub uses. Replace /ui/hub.json with a new copy from a running plenum ui.',
-  )
 }

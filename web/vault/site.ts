@@ -14,7 +14,7 @@ export const ENVIRONMENTS = site.environments.map(({ name }) => name)
 /** Returns the hub's names and folders in an environment's Vault. They depend on the environment's prefix. */
 export function hubIn(env: string): UiNames {
   const { hub, userpass, oidcRole, layout, environments } = site
-  return environments.find(({ name }) => name === env)?.prefixed ?? { hub, userpass, oidcRole, vault: layout?.vault }
+  return environments.find(({ name }) => name === env)?.prefixed ?? { hub, userpass, oidcRole, vault: layout.vault }
 }
 
 /** Returns the start of the names of an environment's roles and policies. */
@@ -27,6 +27,5 @@ export function namePrefixIn(env: string): string {
  * later serve another hub. Comparing ids ensures that a token is sent only to the Vault that issued it.
  */
 export function vaultIdOf(env: string): string {
-  const { id, address } = site.environments.find(({ name }) => name === env) ?? {}
-  return id ?? encodeURIComponent(JSON.stringify([site.hub, env, address]))
+  return site.environments.find(({ name }) => name === env)?.id ?? ''
 }

@@ -21,9 +21,9 @@ export interface UiHub {
   readonly oidcRole: string
   /**
    * The hub's layout in Vault, from plenum.yaml. The UI must not derive the layout from the declarations stored in
-   * Vault, because teams can modify those. Missing if an earlier release saved hub.json.
+   * Vault, because teams can modify those.
    */
-  readonly layout?: UiLayout
+  readonly layout: UiLayout
   /**
    * The origins that serve `POST /local/<env>/<action>`. The UI uses these routes only if its own origin is listed. A
    * simple flag would be wrong once hub.json is copied to a web server that lacks the routes.
@@ -81,7 +81,7 @@ export interface UiTestResult {
 
 /** A hub's names and folders in one environment's Vault. */
 export interface UiNames extends Pick<UiHub, 'hub' | 'userpass' | 'oidcRole'> {
-  readonly vault: Catalog['vault'] | undefined
+  readonly vault: Catalog['vault']
 }
 
 /** An environment whose Vault is served at `/env/<name>/v1/`. */
@@ -89,10 +89,9 @@ export interface UiEnvironment {
   readonly name: string
   /** The Vault address, for display only. The value is `embedded` if the embedded server is not running. */
   readonly address: string
-  /** Identifies the Vault of this hub and environment across restarts. Missing if an earlier release saved hub.json. */
-  readonly id?: string
-  /** Missing if an earlier release saved hub.json. */
-  readonly kind?: 'embedded' | 'service' | 'remote' | 'confined'
+  /** Identifies the Vault of this hub and environment across restarts. */
+  readonly id: string
+  readonly kind: 'embedded' | 'service' | 'remote' | 'confined'
   /** The names that replace the hub's if the environment has a `vault.prefix`. */
   readonly prefixed?: UiNames
   /**

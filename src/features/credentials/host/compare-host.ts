@@ -3,7 +3,7 @@ import { fingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
 import { asHost } from '../../../core/hosts/session.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
 import type { Question } from '../../../core/switch-over/ask-airflow.ts'
-import { compareValues, type Gap, nameOf, type Today, type VaultValue } from '../../../core/switch-over/compare.ts'
+import { compareValues, nameOf, type Today, type VaultValue } from '../../../core/switch-over/compare.ts'
 import { requireSameValues, type SwitchOptions } from '../../../core/switch-over/require-same.ts'
 import {
   digestsOfData,
@@ -23,12 +23,6 @@ interface Host {
   today(question: Question): Promise<Today | undefined>
 }
 
-const OLD_INVITATION: Gap = {
-  message: "environment variables and Airflow's options, which an invitation of an older Plenum does not describe",
-  hint: 'upgrade Plenum on the machine that invites',
-  isBlocking: false,
-}
-
 /** Returns a line that says what was compared. @throws {CommandError | VaultError} */
 export async function requireHostUnchanged(
   redeemed: Redeemed,
@@ -36,20 +30,19 @@ export async function requireHostUnchanged(
   options: SwitchOptions & OperationOptions,
 ): Promise<string | undefined> {
   const { login, details } = redeemed
-  const digesting = { key: fingerprintKey(), generation: details.values?.generation ?? 'json' }
+  const digesting = { key: fingerprintKey(), generation: details.values.generation }
   const names = [
     ...(await readForAirflow(redeemed, digesting, options.signal)),
     ...(await readForServices(redeemed, digesting, options.signal)),
   ]
   const today = await host.today({ key: digesting.key, names })
   if (today === undefined) return undefined
-  const gaps = details.values === undefined ? [...today.gaps, OLD_INVITATION] : today.gaps
   const choices = {
     keep: `run ${plenum('adopt --overwrite', login.environment)} ${host.clone}, and join again`,
     accept: 'join again with --accept-vault',
     afterwards: `either way you need a new invitation, because this one is used up: \`${inviteCommand(login)}\``,
   }
-  return requireSameValues(compareValues({ ...today, gaps }, names), choices, options)
+  return requireSameValues(compareValues(today, names), choices, options)
 }
 
 async function readForAirflow(
@@ -63,7 +56,7 @@ async function readForAirflow(
   const stored = await asHost(login, { signal }, ({ client }) =>
     storedLocations({ client, mount, signal }, lookups?.folders ?? []),
   )
-  const locations = [...(details.values?.locations ?? []), ...stored]
+  const locations = [...details.values.locations, ...stored]
   // Airflow's role gets batch tokens, which cannot be revoked.
   const read = await asRole(login, credentials, (client) =>
     readVaultValues({ client, mount, signal }, locations, digesting),

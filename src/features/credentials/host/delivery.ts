@@ -32,10 +32,8 @@ export interface AirflowDetails {
   readonly lookups: readonly ProbedId[]
   /** These may be missing without anything being wrong with the host. */
   readonly external: readonly ProbedId[]
-  /** Where Airflow reads its environment variables and options, and how it parses entries. Invitations of 0.3.0 lack it. */
-  readonly values?:
-    | { readonly locations: readonly ValueLocation[]; readonly generation: ProviderGeneration }
-    | undefined
+  /** Where Airflow reads its environment variables and options, and how it parses entries. */
+  readonly values: { readonly locations: readonly ValueLocation[]; readonly generation: ProviderGeneration }
   /** Whether the environment's Airflow already reads Vault on some host. */
   readonly isServed: boolean
   /** Only for a hub with `airflow.compose`. */
@@ -88,9 +86,9 @@ const LOCATION = ID.extend({ path: z.string(), keys: z.array(z.string()).optiona
 const DETAILS = z.object({
   files: FILES,
   lookups: IDS,
-  external: IDS.default([]),
-  isServed: z.boolean().default(false),
-  values: z.object({ locations: z.array(LOCATION), generation: z.enum(['constructor', 'json']) }).optional(),
+  external: IDS,
+  isServed: z.boolean(),
+  values: z.object({ locations: z.array(LOCATION), generation: z.enum(['constructor', 'json']) }),
   compose: z.object({ files: FILES, writerFiles: FILES, envs: ENVS }).optional(),
 })
 const DELIVERY = z.object({
@@ -110,7 +108,7 @@ export function parseDetails(details: unknown): AirflowDetails {
   const { data } = DETAILS.safeParse(details)
   if (data !== undefined) return data
   throw new CommandError('invitation-invalid', 'this version of Plenum cannot read the settings in the invitation', {
-    hint: 'upgrade Plenum on this host, and create a new invitation',
+    hint: 'install the same version on this host and on the machine that invites, and create a new invitation',
   })
 }
 
