@@ -13,7 +13,7 @@ import { NODE_FLAGS } from './test/support/plenum.helper.ts'
 const CPU_TIME = 'test/cpu-time.helper.ts'
 const RESTORE = 'test/restore.helper.ts'
 
-/** Hides Docker, because commands such as `adopt` use an engine if they find one. */
+/** Hides Docker, so that no test uses a contributor's engine. `useDocker` puts a stand-in before it. */
 const NO_ENGINE = { PATH: [join(import.meta.dirname, 'test/support/no-engine'), process.env['PATH']].join(delimiter) }
 
 /** Slow suites start first and quick ones last, so that no core is idle at the end. */

@@ -31,7 +31,7 @@ const CORE_LAYERS = {
 
 /** The folders of `features/adopt`, lowest first. The empty name stands for the files beside them. */
 const ADOPT_LAYERS = [
-  ...'model project store upgrade in-place survey provider env wiring clone chart'.split(' '),
+  ...'model project store in-place survey provider env wiring clone chart'.split(' '),
   ...'plan trial undo write summary host fix'.split(' '),
   '',
   'cli',
@@ -131,12 +131,12 @@ const TABLE = parseTable({
   testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url zod',
   'features/access/model': 'core/access core/audit-log server/policy',
   'features/adopt':
-    'features/cluster features/credentials features/doctor features/export features/import features/lifecycle features/promote features/uses',
+    'features/credentials features/doctor features/export features/import features/lifecycle features/promote features/uses',
   'features/adopt/cli': 'features/login/cli',
   'features/adopt/model':
     'airflow airflow/db airflow/detect core/kubernetes core/probe core/runtime core/switch-over features/doctor hub sources/clean-up sources/dags sources/read node:path diff smol-toml yaml',
   'features/agent/model': 'core/audit-log core/credentials vault node:crypto',
-  'features/backup': 'features/adopt features/cluster features/people features/revoke features/rotate',
+  'features/backup': 'features/cluster features/people features/revoke features/rotate features/upgrade',
   'features/backup/cli': 'features/cluster/cli',
   'features/backup/model': 'core/backups vault',
   'features/ci': 'features/lifecycle features/rotate',

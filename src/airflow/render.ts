@@ -51,8 +51,6 @@ export interface ComposeService {
   readonly mounts: readonly string[]
   /** For a Vault in the same compose file: its service, and the credential folder to mount. */
   readonly vault?: { readonly service: string; readonly source: string; readonly target: string } | undefined
-  /** The host name that the container uses to reach the host machine. Undefined if the container does not need one. */
-  readonly host: string | undefined
   /** Whether the container uses the host network, which is required when Vault listens only on loopback. */
   readonly sharesNetwork: boolean
   /**
@@ -68,7 +66,7 @@ const REQUIRED_UID_VARIABLE = '${AIRFLOW_UID:?set it to the UID of the user who 
 
 /** Returns the lines to add to a service in a compose file. */
 export function renderComposeService(service: ComposeService): string {
-  const { settings, user, mounts, host, sharesNetwork, purpose, command, vault } = service
+  const { settings, user, mounts, sharesNetwork, purpose, command, vault } = service
   const text = (value: string): string => JSON.stringify(value.replaceAll('$', '$$$$'))
   const binds = [...mounts.map((path) => ({ source: path, target: path })), ...(vault === undefined ? [] : [vault])]
   return lines(
@@ -76,7 +74,6 @@ export function renderComposeService(service: ComposeService): string {
     ...(command === undefined ? [] : [`command: [${command.map(text).join(', ')}]`]),
     ...(user === undefined ? [] : [`user: "${user === 'unknown' ? REQUIRED_UID_VARIABLE : user}:0"`]),
     ...(sharesNetwork ? ['network_mode: host'] : []),
-    ...(host === undefined ? [] : ['extra_hosts:', `  - ${text(`${host}:host-gateway`)}`]),
     ...(vault === undefined ? [] : ['depends_on:', `  ${vault.service}: { condition: service_healthy }`]),
     'environment:',
     ...settings.settings.map((one) => `  ${environmentName(one)}: ${text(one.value)}`),

@@ -180,10 +180,8 @@ export type VaultTarget =
       readonly keepsOldValues?: boolean | undefined
       readonly agent?: AgentRule | undefined
       readonly maintenance?: MaintenanceSettings | undefined
-      /** True if Airflow runs in containers, which mount a credential folder. */
+      /** True only in a plenum.yaml that needs `plenum upgrade`. */
       readonly containers?: boolean | undefined
-      /** An additional, non-loopback address at which containers reach the server: `172.17.0.1:8200`. */
-      readonly listen?: string | undefined
     }
   | {
       /** OpenBao as a service of the project's compose file. */
@@ -196,7 +194,6 @@ export type VaultTarget =
       readonly agent?: AgentRule | undefined
       readonly maintenance?: MaintenanceSettings | undefined
       readonly containers: true
-      readonly listen?: undefined
     }
   | {
       readonly kind: 'remote'
@@ -205,6 +202,7 @@ export type VaultTarget =
       readonly airflowWritesVariables?: boolean | undefined
       readonly agent?: AgentRule | undefined
       readonly maintenance?: MaintenanceSettings | undefined
+      /** True if Airflow runs in containers, which mount a credential folder. */
       readonly containers?: boolean | undefined
       readonly address: string
       /** The addresses of the cluster's other nodes. */

@@ -81,7 +81,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
         name,
         {
           ...(vault === 'embedded'
-            ? ({ kind: 'embedded', listen } as const)
+            ? ({ kind: 'embedded', ...(listen !== undefined && { containers: true }) } as const)
             : vault === 'service'
               ? ({ kind: 'service', containers: true } as const)
               : { ...remote(name, vault, folder), ...(old && { keepsOldValues: true }) }),

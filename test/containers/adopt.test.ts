@@ -6,7 +6,7 @@ import { project, useProjects } from '../support/adopt.helper.ts'
 import { NO_COMPOSE } from './engine.helper.ts'
 import { userWith } from './user.helper.ts'
 
-useProjects()
+useProjects('real')
 
 const FILES = {
   '.env': 'AIRFLOW_VAR_GATE_TOKEN=kanary-1\n',

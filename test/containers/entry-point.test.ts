@@ -5,7 +5,7 @@ import { project, useProjects } from '../support/adopt.helper.ts'
 import { NO_COMPOSE } from './engine.helper.ts'
 import { userWith } from './user.helper.ts'
 
-useProjects()
+useProjects('real')
 
 it("keeps what an image's entry point needs without running it, and reverts if another service would differ", async ({
   skip,

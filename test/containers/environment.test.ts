@@ -9,7 +9,7 @@ import { project, useProjects } from '../support/adopt.helper.ts'
 import { NO_COMPOSE } from './engine.helper.ts'
 import { userWith } from './user.helper.ts'
 
-useProjects()
+useProjects('real')
 beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
 
 const COMMIT = 'git init -q; git add -A; git -c user.name=test -c user.email=test@example.com commit -qm change'

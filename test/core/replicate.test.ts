@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { readOriginal, replicate } from '../../src/core/store/replicate.ts'
+import { readOriginal, replicate } from '../../src/features/upgrade/compose/replicate.ts'
 import { readSavedKeys } from '../../src/features/adopt/clone/dotenv-keys.ts'
 import { startTestServer } from '../../src/api/testing.ts'
 import { sensitive, staticToken, VaultClient } from '../../src/vault/index.ts'

@@ -6,18 +6,20 @@ import { delimiter, dirname, join } from 'node:path'
 import { afterAll, vi } from 'vitest'
 import { silent } from '../../src/core/runtime/observer.ts'
 import type { Adoption, AdoptOptions } from '../../src/features/adopt/adopt.ts'
+import { useDocker } from './docker/docker.helper.ts'
 import { useFolder } from './folder.helper.ts'
 import { runPlenum } from './plenum.helper.ts'
 
 export const work: string = mkdtempSync(join(tmpdir(), 'plenum-adopt-'))
 
-/** Isolates a test file from the user's Vault, configuration and Python. Call it at the top of the file. */
-export function useProjects(): void {
+/** Isolates a test file from the user's Vault, Docker, configuration and Python. Call it at the top of the file. */
+export function useProjects(docker: 'stand-in' | 'real' = 'stand-in'): void {
   useFolder(work)
   vi.stubEnv('XDG_CONFIG_HOME', join(work, '.config')).stubEnv('XDG_DATA_HOME', join(work, '.local/share'))
   for (const name of ['VAULT_ADDR', 'VAULT_TOKEN', 'VIRTUAL_ENV', 'CONDA_PREFIX']) vi.stubEnv(name, undefined)
   const folders = (process.env['PATH'] ?? '').split(delimiter)
   vi.stubEnv('PATH', folders.filter((folder) => !existsSync(join(folder, 'airflow'))).join(delimiter))
+  if (docker === 'stand-in') useDocker()
   afterAll(() => void vi.unstubAllEnvs())
 }
 
@@ -100,7 +102,7 @@ export async function plenumIn(cwd: string, ...args: string[]): Promise<{ status
   return { status, text: stdout + stderr }
 }
 
-/** Runs the commands while the project's embedded server is up, and returns their combined output. */
+/** Runs the commands while the project's Vault is up, and returns their combined output. */
 export async function whileUp(folder: string, ...commands: string[]): Promise<string> {
   await plenumIn(folder, 'up', '--detach', '--port', '0')
   try {

@@ -33,7 +33,6 @@ import { type LayoutOptions, type PageOptions, readsKwargsCommand, wantsPlenumBa
 import { roleName } from '../../hub/access/access.ts'
 import { hasPage } from '../../hub/access/page-policy.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { CONTAINER_HOST_NAME } from '../runtime/embedded/container-listener.ts'
 import { type CredentialFiles, credentialFiles, MOUNTED } from '../runtime/credential-files.ts'
 import { type OpenHub } from '../runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
@@ -41,7 +40,7 @@ import { type Endpoint, isLoopback } from '../runtime/endpoint.ts'
 import { MAX_RECORD_SIZE, readStoredText } from '../../base/text/index.ts'
 import { WAIT_COMMAND } from './wait-program.ts'
 import { composeFolder } from '../runtime/served.ts'
-import { COMPOSE_SERVICE_FILE, serviceFileName, VAULT_SERVICE } from '../runtime/service/names.ts'
+import { COMPOSE_SERVICE_FILE, VAULT_SERVICE } from '../runtime/service/names.ts'
 import { envVarsOf } from '../../hub/env-vars.ts'
 import { caseInsensitiveEntries } from '../../hub/spellings.ts'
 import { type CommandError, usageError } from '../../base/findings/failure.ts'
@@ -127,21 +126,25 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
   const user = airflowCredentialsDir(hub) === undefined ? process.getuid?.() : 'unknown'
   if (options.agentPort !== undefined) {
     const mounts = [files.clientToken, ...(options.packageFolder === undefined ? [] : [options.packageFolder])]
-    return { settings: secretsSettings(options), user, mounts, host: undefined, sharesNetwork: true }
+    return { settings: secretsSettings(options), user, mounts, sharesNetwork: true }
   }
+  if (hub.target.kind !== 'remote' && !(hub.target.kind === 'service' && hub.hub.airflow.compose === true))
+    throw usageError(
+      `environment ${hub.environment} is not set up for containers`,
+      `run ${plenum('adopt', hub.environment)}, or set \`vault: service\` for it and \`airflow.compose: true\` in plenum.yaml`,
+    )
   if (hasVaultService(hub) && role.login === undefined) {
     const source = `./${relative(hub.hub.folder, composePaths(hub, role).mounted)}`
     const vault = { service: VAULT_SERVICE, source, target: MOUNTED.target }
     const settings = mountedSettings(hub, role, endpoint)
-    return { settings, vault, user: undefined, mounts: [], host: undefined, sharesNetwork: false }
+    return { settings, vault, user: undefined, mounts: [], sharesNetwork: false }
   }
-  const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
   // Kubernetes and JWT auth use no credential files, so they need the folder only for its other files.
   const hasFiles = caCert === files.caFile || clientCert !== undefined || options.packageFolder !== undefined
   const needsFolder = platform === undefined || hasFiles
   return {
-    settings: secretsSettings({ ...options, kwargsFile: listens ? files.containerKwargs : files.kwargs }),
+    settings: secretsSettings(options),
     user,
     mounts: [
       ...(needsFolder ? [files.folder] : []),
@@ -149,8 +152,7 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
       // Mount the token's folder rather than the file, because a refreshed token replaces the file.
       ...(platform === undefined ? [] : [dirname(platform.tokenFile)]),
     ],
-    host: listens ? CONTAINER_HOST_NAME : undefined,
-    sharesNetwork: !listens && isLoopback(options.address),
+    sharesNetwork: isLoopback(options.address),
   }
 }
 
@@ -195,11 +197,6 @@ export function hasVaultService({ hub, target }: OpenHub): boolean {
   return (isShared ? [...hub.environments.values()] : [target]).some(({ kind }) => kind === 'service')
 }
 
-export function listensForContainers({ target }: Pick<OpenHub, 'target'>): boolean {
-  if (target.kind === 'service') return true
-  return target.kind === 'embedded' && (target.listen !== undefined || target.containers === true)
-}
-
 /** Returns the settings for containers that mount the `MOUNTED` folder. They wait for a Vault that Plenum runs. */
 export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
   const options = settingsOptions(hub, role, endpoint)
@@ -213,14 +210,8 @@ export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
   })
 }
 
-/** Returns the paths that the compose file names. Without `airflow.compose`, they belong to one environment. */
-export function composePaths(open: OpenHub, role: HubRole): { readonly mounted: string; readonly service: string } {
-  const { hub, run, environment } = open
-  if (hub.airflow.compose !== true)
-    return {
-      mounted: airflowCredentialFiles(open, role).mounted,
-      service: join(run.path, serviceFileName(environment)),
-    }
+/** Returns the paths that the compose file names. */
+export function composePaths({ hub }: OpenHub, role: HubRole): { readonly mounted: string; readonly service: string } {
   const folder = composeFolder(hub.folder)
   return { mounted: join(folder, shortRoleName(role)), service: join(folder, COMPOSE_SERVICE_FILE) }
 }

@@ -4,6 +4,7 @@ import { roleName } from '../../hub/access/access.ts'
 import { centralReader, type HubRole, isReader, shortRoleName } from '../../hub/index.ts'
 import { readCredentials, WRITER } from '../runtime/credential-files.ts'
 import { embeddedEndpoint, type Endpoint, isDeclared } from '../runtime/endpoint.ts'
+import { requireCurrentWiring } from '../runtime/old-wiring.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { addressAt, readPort } from '../runtime/embedded/ports.ts'
 import { requireCredentials } from '../runtime/role-files.ts'
@@ -26,6 +27,7 @@ export function readRoleFolder(
   endpoint: AirflowEndpoint & Partial<Pick<Endpoint, 'storeId'>>,
   clusterId?: string,
 ): RoleFolder {
+  requireCurrentWiring(hub)
   const { purpose } = role
   const files = airflowCredentialFiles(hub, role)
   const isAirflow = isReader(purpose)

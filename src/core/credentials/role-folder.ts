@@ -22,7 +22,7 @@ import { type FolderVault, SERVICE_FILE, type ServiceFile } from '../../vault/se
 import { type CredentialFiles, credentialFiles, type Credentials, MOUNTED } from '../runtime/credential-files.ts'
 import { AGENT_FILE, type AgentFile } from './agent-file.ts'
 import type { AgentToken } from './agent-token.ts'
-import { type AirflowEndpoint, jsonEnvLine, listensForContainers } from './airflow-files.ts'
+import { type AirflowEndpoint, jsonEnvLine } from './airflow-files.ts'
 import { caCopy } from './ca-copies.ts'
 import type { ClientFile } from './client-file.ts'
 import { managedFiles } from './managed-files.ts'
@@ -176,7 +176,6 @@ function airflowFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
     pageLoginFile(files.folder, pageLogin),
     ...pythonFiles(files.folder, folder, options),
     ...agentClientFiles(folder, options),
-    ...containerKwargs(folder, options),
     ...mountedFiles(folder, options).map((file) => ({ ...file, isWorldReadable: true })),
     ...forDeployment.map((file) => ({ ...file, isSpare: true })),
     ...settingsFiles.map((path): ClientFile => ({ path, format: 'settings', text: settings })),
@@ -196,18 +195,11 @@ function agentClientFiles(folder: RoleFolder, options: SettingsOptions): ClientF
   }))
 }
 
-/** The kwargs for containers that mount the role's own folder, as `plenum airflow config compose` prints. */
-function containerKwargs({ files, target, endpoint, login }: RoleFolder, options: BackendOptions): ClientFile[] {
-  const address = endpoint.containers?.address
-  if (address === undefined) return listensForContainers({ target }) ? [] : [absent(files.containerKwargs)]
-  return [kwargsFile(files.containerKwargs, { ...options, address, caCert: files.caFile }, login)]
-}
-
 function mountedFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[] {
   const { files, target, endpoint, login, pageLogin, plugin } = folder
   if (target.containers !== true || login === undefined) return [absent(files.mounted)]
   const address = target.kind === 'remote' ? options.address : endpoint.containers?.address
-  // An embedded server that runs for a single command has no address for containers. `plenum up` writes the files later.
+  // A service that has no store yet has no address.
   if (address === undefined) return []
   const [here, inside] = [credentialFiles(files.mounted), credentialFiles(MOUNTED.target)]
   const pem = authorityOf(endpoint)

@@ -7,11 +7,8 @@ import { MOUNTED } from '../runtime/credential-files.ts'
 /** Takes the kwargs file as its argument. `-IS` keeps PYTHONPATH and the image's packages out, and starts faster. */
 export const WAIT_COMMAND: readonly string[] = ['python3', '-IS', `${MOUNTED.target}/${WAIT_FILE}`]
 
-/** Prints no kwargs, and exits with status 1 if the login does not succeed within seconds. */
-export const CHECK_COMMAND: readonly string[] = [...WAIT_COMMAND, '--check', `${MOUNTED.target}/${MOUNTED.kwargs}`]
-
-/** Only for a Vault that Plenum runs does it log in. An external one would lock the role after a few rejections. */
+/** Only for the Vault service does it log in. An external one would lock the role after a few rejections. */
 export function waitProgram(environment: string, isLocal: boolean): string {
-  const advice = `Run \`plenum up${isLocal ? ' --detach' : ''} -e ${environment}\` in the project's folder`
+  const advice = `Run \`plenum up -e ${environment}\` in the project's folder`
   return `${pythonSource(`standalone/${WAIT_FILE}`)}\n\nmain(${JSON.stringify({ advice, ...(isLocal && { auditMark: PROBE }) })})\n`
 }

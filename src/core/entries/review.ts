@@ -40,6 +40,7 @@ import { recordEnvironment, requireApplied } from '../runtime/check-environment.
 import { requireNoRename } from './unfinished-rename.ts'
 import { loginSource } from '../runtime/connect.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { hasOldWiring } from '../runtime/old-wiring.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -275,7 +276,7 @@ async function saveWithFiles(edits: FileEdits, save: () => Promise<number>): Pro
 }
 
 function commonNotes(session: Session, { stored }: Entry): string[] {
-  const { hub, target, environment } = session
+  const { target, environment } = session
   const notes =
     stored?.customMetadata[SOURCE] === 'sync'
       ? [
@@ -289,17 +290,8 @@ function commonNotes(session: Session, { stored }: Entry): string[] {
   const read = session.served?.environment ?? environment
   if (target.kind !== 'remote' && isDevelopment(environment) && read !== environment)
     notes.push(`this folder's containers read ${read}, not ${environment}: pass -e ${read} to change what they get`)
-  // Once `plenum adopt` has added a Vault service to Docker Compose, Airflow reads from that service. The embedded
-  // store still exists, so the user may be editing it by mistake.
-  if (
-    hub.environments.get('compose')?.kind === 'remote' &&
-    target.kind === 'embedded' &&
-    target.containers !== true &&
-    target.listen === undefined
-  )
-    notes.push(
-      `Airflow's containers use the \`compose\` environment, not ${environment}: pass -e compose to change the values that the containers read`,
-    )
+  if (hasOldWiring(session))
+    notes.push(`Airflow's containers may not read this store until you run ${plenum('upgrade', environment)}`)
   return notes
 }
 

@@ -121,7 +121,7 @@ export async function checkFiles({ session, roles, containers, isAnonymous }: Ch
     ),
   )
   // Nothing reads the files before the next `plenum run`, which rewrites those that it can read.
-  const isUnused = session.endpoint.connection.local !== undefined && isOnDemand(session) && !session.target.containers
+  const isUnused = session.endpoint.connection.local !== undefined && isOnDemand(session)
   // Another branch lists other variables, and another worktree may move the server. Neither damages a file.
   const isOfOtherCheckout = ({ message }: Finding): boolean => /env_vars|PYTHONPATH|does not point to/.test(message)
   const waits = findingsOf(results).some(isOfOtherCheckout) && (await waitsForRun(session))

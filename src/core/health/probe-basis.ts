@@ -33,7 +33,7 @@ export async function readProbeBasis(session: Session): Promise<ProbeBasis> {
     files: ofFiles(
       readers
         .map((role) => run.credentials(environment, shortRoleName(role)))
-        .flatMap(({ secretId, kwargs, containerKwargs, caFile }) => [secretId, kwargs, containerKwargs, caFile]),
+        .flatMap(({ secretId, kwargs, caFile }) => [secretId, kwargs, caFile]),
     ),
     accessors: accessors?.flatMap((all = []) => all.map((one) => digestOf([one]))),
   }

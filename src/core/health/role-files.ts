@@ -9,18 +9,10 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { realPath } from '../../base/system/programs.ts'
-import {
-  accessOf,
-  AUTH_MOUNT,
-  hasExternalLogin,
-  type HubRole,
-  isReader,
-  isRoleInUse,
-  shortRoleName,
-} from '../../hub/index.ts'
+import { accessOf, AUTH_MOUNT, hasExternalLogin, type HubRole, isRoleInUse, shortRoleName } from '../../hub/index.ts'
 import { lookupSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
-import { airflowCredentialFiles, listensForContainers, servesPage } from '../credentials/airflow-files.ts'
+import { airflowCredentialFiles, servesPage } from '../credentials/airflow-files.ts'
 import { addTokenHint } from '../credentials/agent-token.ts'
 import { rejectsVault } from '../credentials/ca-copies.ts'
 import { compareFiles, type FileDifference, readClientFile } from '../credentials/compare-files.ts'
@@ -134,12 +126,6 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
       state: 'problem',
       message: `the agent of role ${shortRoleName(role)} answers every local user, because ${shown(roleFolder.files.agentToken)} is missing`,
       hint: addTokenHint(),
-    })
-  if (!isStopped && listensForContainers(at) && endpoint.containers === undefined && isReader(role.purpose))
-    findings.push({
-      state: 'not-checked',
-      message: `the containers' files of role ${shortRoleName(role)} were not checked: the server does not listen for containers`,
-      hint: `run ${plenum('down', at.environment)}, then ${upCommand(at)}`,
     })
   return [...new Map(findings.map((one) => [one.message, one])).values()]
 }

@@ -1,5 +1,4 @@
 /** Explains why a real Airflow does not read its entries from Vault. Pure. */
-import { CONTAINER_HOST_NAME } from '../runtime/embedded/container-listener.ts'
 import type { Answered, BackendInfo, ProbeFailure } from './answer.ts'
 import { usualHint } from './hints.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -58,14 +57,10 @@ export function lostOptionCauses({ lostOptions }: Answered): readonly Cause[] {
 /** `kwargsFrom` is the setting that contains the backend's kwargs. */
 export function explainFailure({ cause, error, address, folder }: ProbeFailure, kwargsFrom = 'backend_kwargs'): Cause {
   const vault = address === undefined ? 'Vault' : `Vault at ${address}`
-  const route = `check that Vault (or ${plenum('agent')}) is running, and that this address (airflow_address or listen in plenum.yaml) works from Airflow's network`
-  const gateway = `add "${CONTAINER_HOST_NAME}:host-gateway" to the extra_hosts of Airflow's services`
+  const route = `check that Vault (or ${plenum('agent')}) is running, and that this address (airflow_address in plenum.yaml) works from Airflow's network`
   const seeError = 'run `airflow config get-value secrets backend` there to see the error'
   const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {
-    dns: [
-      `the host name of ${vault} does not resolve`,
-      address?.includes(`//${CONTAINER_HOST_NAME}:`) ? gateway : route,
-    ],
+    dns: [`the host name of ${vault} does not resolve`, route],
     refused: [`the connection to ${vault} was refused`, route],
     timeout: [`the request to ${vault} timed out`, route],
     unreachable: [`${vault} is unreachable (${error})`, route],

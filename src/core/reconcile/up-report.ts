@@ -14,7 +14,7 @@ export interface UpReport {
   readonly vault: {
     readonly kind: 'embedded' | 'service' | 'remote'
     readonly address: string
-    /** The address for containers. Undefined if the server does not listen for them. */
+    /** The address of the Vault service in the project's network. */
     readonly containers?: string | undefined
     /** The folder of a store on this machine, formatted for display. */
     readonly data: string | undefined

@@ -16,9 +16,7 @@ export interface CredentialFiles {
   readonly settings: string
   /** The complete backend_kwargs as JSON. Only for Airflow's roles. */
   readonly kwargs: string
-  /** The backend_kwargs for Airflow in a container. Exists only if the embedded server listens for containers. */
-  readonly containerKwargs: string
-  /** The folder that Airflow's containers mount. Exists only with `containers: true`. */
+  /** The folder that Airflow's containers mount. Exists only with `vault: service` or `containers: true`. */
   readonly mounted: string
   /** The Python files alone, for an Airflow that reads through the agent and must not get the role's login. */
   readonly python: string
@@ -65,7 +63,6 @@ export function credentialFiles(folder: string): CredentialFiles {
     secretId: join(folder, 'secret_id'),
     settings: join(folder, 'airflow.env'),
     kwargs: join(folder, 'backend_kwargs.json'),
-    containerKwargs: join(folder, 'container_kwargs.json'),
     mounted: join(folder, 'container'),
     python: join(folder, 'python'),
     agentToken: join(folder, 'agent_token'),

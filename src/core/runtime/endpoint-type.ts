@@ -1,7 +1,6 @@
 import type { AdaptiveLimit } from '../../base/concurrency/index.ts'
 import type { VaultTarget } from '../../hub/index.ts'
 import type { VaultClientOptions } from '../../vault/index.ts'
-import type { ContainerEndpoint } from './embedded/container-listener.ts'
 
 /** The address and connection settings of a Vault. Contains no token. */
 export interface Endpoint {
@@ -16,8 +15,8 @@ export interface Endpoint {
   readonly source: string
   /** Identifies the store of the embedded server or the compose service. Undefined for any other Vault. */
   readonly storeId: string | undefined
-  /** The embedded server's endpoint for containers, if it listens for them. */
-  readonly containers?: ContainerEndpoint | undefined
+  /** For the compose service: its address in the project's network, and its CA certificate in PEM format. */
+  readonly containers?: { readonly address: string; readonly authority: string } | undefined
   /**
    * For the compose service: returns true if Docker confirmed the port moments ago, and no login has relied on that
    * yet. Otherwise, or if this is absent, a login asks Docker again.

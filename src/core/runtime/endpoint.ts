@@ -185,7 +185,7 @@ export async function endpointAt(address: string, source: string, env: NodeJS.Pr
  * without a network connection.
  */
 export function embeddedEndpoint(
-  { address, storeId, containers }: Pick<RunningServer, 'address' | 'storeId' | 'containers'>,
+  { address, storeId }: Pick<RunningServer, 'address' | 'storeId'>,
   local?: LocalServer,
 ): Endpoint {
   return {
@@ -193,7 +193,6 @@ export function embeddedEndpoint(
     address,
     source: 'plenum up',
     storeId,
-    containers,
     namespace: undefined,
     caCertFile: undefined,
     // No retries: the server is local, so there are no transient network errors and retries would only delay the

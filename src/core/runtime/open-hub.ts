@@ -53,13 +53,15 @@ export interface HubOptions extends ProcessEnvOptions, ConsentOptions {
   readonly environment: string
   /** The command that `plenum history` shows for the changes, such as `import vault`. Default: `library`. */
   readonly commandName?: string | undefined
+  /** Set by `plenum upgrade`, which may use the Vault service before an earlier store has moved there. */
+  readonly isUpgrading?: boolean | undefined
 }
 
 /** `HubOptions` without the location of plenum.yaml. */
 export type EnvironmentOptions = Omit<HubOptions, 'hub'>
 
 /** A loaded hub, together with the selected environment and its folders. */
-export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'> {
+export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName' | 'isUpgrading'> {
   readonly hub: Hub
   readonly environment: string
   readonly target: VaultTarget
@@ -110,8 +112,8 @@ export function openHub(options: HubOptions, observer: Observer, references: Ref
 
 /** Reads the hub's files again, for the same environment and with the same variables. @throws {ProblemsError} */
 export function reopenHub(open: OpenHub, references: ReferenceCheck): OpenHub {
-  const { hub, environment, env, consent, commandName, onlyToken, borrowed } = open
-  const options = { hub: hub.file, environment, processEnv: env.all(), consent, commandName }
+  const { hub, environment, env, consent, commandName, isUpgrading, onlyToken, borrowed } = open
+  const options = { hub: hub.file, environment, processEnv: env.all(), consent, commandName, isUpgrading }
   return { ...openHub(options, silent, references), onlyToken, borrowed }
 }
 
@@ -163,6 +165,7 @@ export function openHubText(
     config,
     consent: options.consent,
     commandName: options.commandName,
+    isUpgrading: options.isUpgrading,
     served,
   })
   return served?.environment === environment ? serving(open, served.host) : open

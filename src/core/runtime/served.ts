@@ -117,27 +117,23 @@ export function findServed({ hub, config }: Folder): Served | undefined {
     hosts.find(({ folder }) => folder === realPath(hub.folder)) ??
     // Another project may have been in this folder before.
     (remembered && hub.environments.has(remembered.environment) ? remembered : hosts[0])
-  const environment = chosen?.environment ?? usedBefore({ hub, config })
+  const environment = chosen?.environment ?? withServiceStore({ hub, config })
   return environment === undefined
     ? undefined
     : { environment, host: hosts.find((one) => one.environment === environment) }
 }
 
-/** A developer's folder from an earlier release has no record. */
-function usedBefore({ hub, config }: Folder): string | undefined {
-  return [...hub.environments].find(([environment, { kind, containers }]) =>
-    kind === 'service'
-      ? findServiceStore({ hub, config, environment }) !== undefined
-      : kind === 'embedded' && containers === true && existsSync(join(runPath(hub.folder), 'credentials', environment)),
+/** A folder that had its service before plenum.yaml got `airflow.compose` is a developer's, and has no record. */
+function withServiceStore({ hub, config }: Folder): string | undefined {
+  return [...hub.environments].find(
+    ([environment, { kind }]) => kind === 'service' && findServiceStore({ hub, config, environment }) !== undefined,
   )?.[0]
 }
 
-/** Whether this command provides the containers' files. Only a Vault on this machine does so without being chosen. */
+/** Whether this command provides the containers' files. Only the Vault service does so without being chosen. */
 export function servesContainers({ hub, served, environment, target }: Selected): boolean {
   if (hub.airflow.compose !== true || served?.host !== undefined) return false
-  return served === undefined
-    ? target.kind !== 'remote' && target.containers === true
-    : served.environment === environment
+  return served === undefined ? target.kind === 'service' : served.environment === environment
 }
 
 /** Returns the hub with its selected environment as the folder's. `linkCompose` makes that choice last. */

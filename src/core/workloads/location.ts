@@ -35,7 +35,7 @@ export function locationOf(open: OpenHub): AirflowLocation | undefined {
 export function deployedLocation(target: VaultTarget): AirflowLocation | undefined {
   if (target.airflowLocation !== undefined) return target.airflowLocation
   if (target.containers === true) return { compose: {} }
-  if (target.kind === 'embedded') return target.listen === undefined ? undefined : { compose: {} }
+  if (target.kind === 'embedded') return undefined
   const logins = [target.airflowAuth, ...(target.teamAuth?.values() ?? [])]
   return logins.some((login) => login && serviceAccountsOf(login).length > 0) ? { kubernetes: {} } : undefined
 }

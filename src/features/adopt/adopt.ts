@@ -23,8 +23,6 @@ import { requireReleaseUnchanged } from './trial/compare-release.ts'
 import { whereToRun } from './project/elsewhere.ts'
 import { activeAirflow } from './trial/load-dags.ts'
 import { locateAirflow, projectFolder } from './project/locate.ts'
-import { retireOldStore } from './upgrade/move-store.ts'
-import { markAsMoved } from './upgrade/old-store.ts'
 import { planAdoption, type Planned, type PlanOptions } from './plan/plan.ts'
 import { requireAdoptionAccess } from './write/write-files.ts'
 import { requireRemovable } from './plan/old-values.ts'
@@ -41,7 +39,7 @@ import { observeBefore } from './trial/observe.ts'
 import { secretsKept, secretsLeft } from './summary/secrets-left.ts'
 import type { Proposal, ConfirmationOptions } from './project/proposal.ts'
 import { proposalOf, findingsOf, servicesOf } from './summary/propose.ts'
-import { writeOrRevert, setServicePort } from './write-or-revert.ts'
+import { writeOrRevert } from './write-or-revert.ts'
 
 export interface AdoptOptions extends PlanOptions, ConfirmationOptions, RemoveRowsOptions {
   /** The Python interpreter used to load the DAGs. Must have Airflow installed. */
@@ -121,8 +119,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   if (options.overwrite !== true) requireOwnRoles(planned.survey.early, planned.hub, changes)
   if (options.overwrite !== true) requireOwnPolicies(planned.survey.inPlace, changes)
   await requireReleaseUnchanged(planned, changes, options)
-  const { oldStore } = planned.survey
-  const isIdle = edits.length + changes.length + (oldStore?.addresses.length ?? 0) + oldRows.length === 0
+  const isIdle = edits.length + changes.length + oldRows.length === 0
   // Skip verification for a Helm project that needs no changes. The project may be a fresh clone, which has no Vault
   // credentials. The user can run `plenum verify --kubectl` instead.
   const proves =
@@ -160,15 +157,10 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
     ? []
     : await writeOrRevert(planned, { edits, vault, isAsked: asked.length > 0, prove }, options)
   if (objections.length > 0) return stopped(planned, objections)
-  if (oldStore !== undefined) await retireOldStore(planned.hub, oldStore)
-  // A store that an undone adoption left behind is not this hub's.
-  else if (planned.hub.target.kind === 'service' && planned.survey.hub.current === undefined) markAsMoved(planned.hub)
-  // The old server may have had the port until now.
-  if (isIdle || oldStore !== undefined) await setServicePort(planned, options)
   if (consent !== undefined) saveProbeConsent(planned.hub, consent, options.observer)
   await prove()
   const rows = removeOld || verdict(proof).adopted ? await removeRows(planned, options) : undefined
-  const next = connection?.next(vault.flatMap((one) => /^(?:connection|variable):(.*)/.exec(one)?.[1] ?? [])) ?? []
+  const next = connection?.next() ?? []
   const status = isIdle && !rows?.removed.length ? 'unchanged' : 'done'
   return { ...result, ...verdict(proof, rows), proof, rows, pods, status, next }
 }

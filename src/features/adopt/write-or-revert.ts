@@ -4,8 +4,6 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { importEntries, isImported } from '../import/index.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { isUnannounced, recordStarter } from '../../core/runtime/embedded/on-demand.ts'
-import { startService } from '../../core/runtime/service/start.ts'
-import { copyOldStore } from './upgrade/move-store.ts'
 import type { Planned, PlanOptions } from './plan/plan.ts'
 import { writeAdoption } from './write/write-files.ts'
 import { requirePodsServed } from './trial/pods-served.ts'
@@ -53,17 +51,10 @@ export async function writeOrRevert(
 
 async function fillVault(planned: Planned, vault: readonly string[], options: PlanOptions): Promise<void> {
   const { hub, survey } = planned
-  if (survey.oldStore !== undefined) await copyOldStore(hub, survey.oldStore, { ...options, wins: 'old' })
-  else await setServicePort(planned, options)
   await importValues(planned, vault, options)
   // A refused run may have written the new entries to Vault already, so `vault` can be empty.
   const hasNew = vault.length > 0 || hub.hub.entries.length > survey.early.hub.entries.length
   if (options.removeOld === true && hasNew) await requirePodsServed(planned, 'imported', options)
-}
-
-export async function setServicePort({ hub, survey }: Planned, { observer, signal }: PlanOptions): Promise<void> {
-  const { port } = survey.choice
-  if (port !== undefined) await startService(hub, { port, observer, signal })
 }
 
 async function importValues(
@@ -93,7 +84,6 @@ async function importValues(
  */
 function recordHowItStarts({ hub, project, connection }: Planned, isNew: boolean, { wired }: PlanOptions): void {
   if (hub.target.kind !== 'embedded') return
-  const isConnected = connection?.environment === hub.environment
-  if (wired === true || (isConnected && project.deployment.kind !== 'elsewhere')) recordStarter(hub, 'up')
-  else if (isConnected && isNew) recordStarter(hub, 'run')
+  if (wired === true || (connection !== undefined && project.deployment.kind !== 'elsewhere')) recordStarter(hub, 'up')
+  else if (connection !== undefined && isNew) recordStarter(hub, 'run')
 }

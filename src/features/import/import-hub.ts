@@ -65,7 +65,7 @@ export function openImportHub(
   observer: Observer,
   detected: readonly DetectedVersion[],
 ): ImportHub {
-  const found = locate(options)
+  const found = locateHub(options)
   const amend = (text: string, isNew: boolean): string => {
     const amended = options.amend?.(text, isNew) ?? text
     return options.backend === undefined ? amended : setValue(amended, ['airflow', 'backend'], options.backend)
@@ -130,7 +130,8 @@ export function openImportHub(
   }
 }
 
-function locate({ hub }: SourceOptions): FoundHub {
+/** Returns the nearest plenum.yaml, or the place for a new one. */
+export function locateHub({ hub }: SourceOptions): FoundHub {
   try {
     return findHub(hub)
   } catch (error) {

@@ -42,14 +42,16 @@ import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenedImport } from './opened-import.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { defaultProject } from '../../hub/default-project.ts'
+import { withNewVault } from './new-vault.ts'
 
 export async function openImport(
   source: ImportSource,
   paths: readonly string[],
-  options: ImportOptions,
+  given: ImportOptions,
   observer: Observer,
   signal: AbortSignal,
 ): Promise<OpenedImport> {
+  const options = await withNewVault(given, signal)
   if (options.projectMap !== undefined) warnOfEmptyMap(options.projectMap, observer)
   if (source === 'vault') {
     const hub = openImportHub(options, observer, [])

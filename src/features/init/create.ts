@@ -11,12 +11,13 @@ import { addToIgnoreFile, keepOutOfImages } from '../../core/runtime/run-folder.
 import { hasStore, homesIn, newStoreName } from '../../core/runtime/store-location.ts'
 import { AUTO_PYTHON, isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import { chooseVersions, versionsAt } from '../../sources/read/index.ts'
-import { type DetectedLocation, locateAirflow, locationOfDeployment } from '../adopt/index.ts'
+import { locateAirflow, locationOfDeployment } from '../adopt/index.ts'
 import { type Facts, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { hubNameOf } from '../import/index.ts'
 import { type NewHub, newHubText } from './template.ts'
 import { requireWritable } from '../../base/system/atomic-write.ts'
 import { defaultProject } from '../../hub/default-project.ts'
+import { dismissEarlierStores } from '../../core/runtime/service/earlier-store.ts'
 
 export interface InitOptions extends ProcessEnvOptions {
   /** The hub's name. By default it is derived from the folder name. */
@@ -63,29 +64,19 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
     provider: { version: provider, source: sources.provider },
   }
   const outerHub = nearestHub(dirname(folder))?.file
-  const store = newStoreName(name)
+  const deployments = existsSync(folder) ? locateAirflow(folder, { processEnv: env, environment: 'dev' }) : []
+  const [deployment] = deployments.filter(({ kind }) => kind === 'compose' || kind === 'astro')
+  const onHost = installed === undefined ? undefined : { python: AUTO_PYTHON }
   return {
     ...found,
     name,
     project,
-    store,
+    store: deployment === undefined ? newStoreName(name) : undefined,
     versions,
-    location: detectLocation(folder, env, installed !== undefined),
+    location: deployment === undefined ? onHost : locationOfDeployment(deployment),
     outerHub,
     existing: facts === undefined ? 'none' : existingIn(facts),
   }
-}
-
-/** Returns where the Airflow of `dev` runs, if that is clear. Pods cannot use its embedded server. */
-function detectLocation(
-  folder: string,
-  processEnv: NodeJS.ProcessEnv,
-  isInstalled: boolean,
-): DetectedLocation | undefined {
-  const [found, rival] = existsSync(folder) ? locateAirflow(folder, { processEnv, environment: 'dev' }) : []
-  if (found?.kind === 'compose' || found?.kind === 'astro')
-    return rival === undefined ? locationOfDeployment(found) : undefined
-  return isInstalled ? { python: AUTO_PYTHON } : undefined
 }
 
 export interface CreatedHub {
@@ -100,14 +91,10 @@ export function createHub(draft: HubDraft, options: Pick<InitOptions, 'processEn
   const { dryRun = false } = options
   const { folder, file } = draft
   const text = newHubText(draft)
-  const { config, run } = openHubText(
-    draft,
-    text,
-    { processEnv: options.processEnv, environment: 'dev' },
-    silent,
-    'unchecked',
-  )
+  const open = openHubText(draft, text, { processEnv: options.processEnv, environment: 'dev' }, silent, 'unchecked')
+  const { config, run } = open
   if (!dryRun) {
+    if (draft.store === undefined) dismissEarlierStores(open)
     mkdirSync(folder, { recursive: true })
     writeFileSync(file, text, { flag: 'wx' })
   } else if (existsSync(folder)) requireWritable(file)

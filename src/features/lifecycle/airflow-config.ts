@@ -102,8 +102,6 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const endpoint = await resolveAirflowEndpoint(hub, observer)
   const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
-  if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
-    warn(observer, LOOPBACK_ONLY, LISTEN_HINT)
   if (format === 'pod' && noPod !== undefined) warn(observer, noPod, OTHER_VAULT)
   // In Kubernetes, the agent (Plenum's caching proxy) runs as a sidecar. Omit `agent` here, so that the user is not
   // told to start one manually.
@@ -247,10 +245,6 @@ const DEFAULT_TOKEN_WARNING =
   "these settings use the pod's default service account token, but the Vault role requires a token with a specific audience (the default audience is the Kubernetes API)"
 const projectedTokenHint = (): string =>
   `use ${plenum('airflow config helm')} or \`patch\`, or set token_file to the path of a projected service account token`
-const LOOPBACK_ONLY =
-  "the embedded server listens only on 127.0.0.1, so containers must use the host's network to reach it"
-const LISTEN_HINT =
-  "to give the containers their own network, add `listen: 172.17.0.1:8200` (Docker's bridge address) next to `vault: embedded` in plenum.yaml"
 
 /**
  * Returns the Vault address to put in Airflow's settings. If the embedded server is not running yet, returns the

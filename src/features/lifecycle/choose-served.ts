@@ -41,17 +41,15 @@ function whyNotServed({ hub, target, served }: OpenHub): readonly [why: string, 
       `this host has joined ${served.environment}`,
       'join with an invitation for the other environment, and --overwrite',
     ]
-  if (target.kind !== 'remote')
-    return target.containers === true
-      ? undefined
-      : ['its server does not listen for containers', 'set `containers: true` for it']
+  if (target.kind === 'service') return undefined
+  if (target.kind === 'embedded') return ['containers cannot reach the embedded server', 'choose another environment']
   if (keepsOwnLogin(target)) return ['its Airflow keeps its own login', 'choose another environment']
   if ((target.airflowAuth ?? target.airflowLocation?.kubernetes) !== undefined)
     return ["its Airflow runs in Kubernetes, or logs in with its platform's token", 'choose another environment']
   return undefined
 }
 
-/** For the embedded server and an external Vault, which do not need Docker. */
+/** For an external Vault, which does not need Docker. */
 export async function withContainers(open: OpenHub, report: UpReport, options: OperationOptions): Promise<UpReport> {
   const { target, environment } = open
   if (!servesContainers(open)) return report

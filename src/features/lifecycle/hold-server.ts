@@ -10,7 +10,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
-import { containerAddress } from '../../core/runtime/embedded/container-listener.ts'
 import { type Embedded, startEmbedded } from '../../core/runtime/embedded/embedded.ts'
 import { embeddedEndpoint, type Endpoint } from '../../core/runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -26,6 +25,7 @@ import type { VaultClient } from '../../vault/index.ts'
 import { type PreparationPreview, prepareOwnHub, previewPreparation } from './prepare-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { requireLocalAllowed } from '../../core/runtime/local-vault.ts'
+import { requireCurrentWiring } from '../../core/runtime/old-wiring.ts'
 
 export interface HeldServer {
   readonly endpoint: Endpoint
@@ -63,6 +63,7 @@ export function previewHold(hub: OpenHub, { observer, signal }: OperationOptions
 export async function holdServer(hub: OpenHub, options: OperationOptions): Promise<HeldServer> {
   const { observer, signal } = options
   requireLocalAllowed(hub)
+  requireCurrentWiring(hub)
   const resolved = resolveIncluded(hub)
   const prepare = (endpoint: Endpoint, client: VaultClient): Promise<UpReport> =>
     prepareOwnHub(hub, { ...STARTUP, resolved, endpoint, client, observer, signal })
@@ -174,5 +175,5 @@ function standBy(
 }
 
 async function start(hub: OpenHub, port: number, observer: Observer): Promise<Embedded> {
-  return asTemporary(hub, await startEmbedded(hub, port, observer, await containerAddress(hub.target, port)))
+  return asTemporary(hub, await startEmbedded(hub, port, observer))
 }

@@ -5,7 +5,6 @@
 import { CommandError } from '../../base/findings/failure.ts'
 import type { ResolvedEntry } from '../../hub/index.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
-import { containerAddress } from '../../core/runtime/embedded/container-listener.ts'
 import { checkEmbeddedStore, findEmbeddedLoss, rememberStore } from '../../core/runtime/embedded/missing-store.ts'
 import { forgetStarter } from '../../core/runtime/embedded/on-demand.ts'
 import {
@@ -76,21 +75,7 @@ export async function placeToBringUp(
   if (!dryRun && held !== undefined) return { kind: 'here', port: held }
   if (!dryRun && running !== undefined) rememberStore(hub, running.storeId, observer)
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
-  const settled = await settlePort(hub, port, observer)
-  const listen = await containerAddress(hub.target, settled)
-  if (listen !== undefined && !listen.startsWith('127.'))
-    warn(
-      observer,
-      `the server also listens on ${listen} for your containers, but anyone else who can reach that address can connect too`,
-      'the server uses TLS and requires credentials, but you should still configure your firewall to block this port for other machines',
-    )
-  else if (listen !== undefined && hub.target.listen === undefined && process.platform === 'linux')
-    warn(
-      observer,
-      `Docker's bridge network was not found, so the server listens on ${listen}. Containers cannot reach that address unless you use Docker Desktop`,
-      'start Docker and restart the server, or set `listen` in plenum.yaml to an address that containers can reach',
-    )
-  return { kind: 'here', port: settled }
+  return { kind: 'here', port: await settlePort(hub, port, observer) }
 }
 
 export function warnOfVaultAddr(hub: OpenHub, observer: Observer): void {
@@ -171,15 +156,12 @@ export async function bringUpHere(
   // Imported lazily. When `plenum up` launches the server in the background, the parent process does not need this
   // code.
   const { startEmbedded } = await import('../../core/runtime/embedded/embedded.ts')
-  // The port for containers is derived from the server's port, so the server's port must be determined first.
-  const own = hub.target.containers === true ? await portFor(hub, port) : port
-  const listen = await containerAddress(hub.target, own)
   // If the store is missing, fail before `inTurn` creates empty folders in its place.
   if (findEmbeddedLoss(hub)?.isError === true) checkEmbeddedStore(hub, observer)
   // `plenum ui` may have the store open, but closes the store when another command is waiting.
   const embedded = await inTurn(hub, { observer, signal }, async () => {
     await requestHandover(hub, signal)
-    return startEmbedded(hub, own, observer, listen)
+    return startEmbedded(hub, port, observer)
   })
   try {
     const { endpoint } = embedded

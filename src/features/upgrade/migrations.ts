@@ -1,6 +1,8 @@
 /** Every migration, in the order in which their steps run. */
 import { upgradeBackend } from './backend.ts'
+import { moveOwnStore } from './compose/move-store.ts'
+import { rewireCompose } from './compose/rewire.ts'
 import type { Migration } from './migration.ts'
 import { upgradeVault } from './vault.ts'
 
-export const MIGRATIONS: readonly Migration[] = [upgradeBackend, upgradeVault]
+export const MIGRATIONS: readonly Migration[] = [rewireCompose, moveOwnStore, upgradeBackend, upgradeVault]

@@ -16,8 +16,7 @@ import type { PolicyRule } from './policy-text.ts'
 
 /** An adopted compose project has the plugin already. An external Vault gets the role only on request. */
 export function hasPage({ airflow }: Hub, target: VaultTarget | undefined): boolean {
-  const isLocal = target !== undefined && target.kind !== 'remote' && target.containers === true
-  return airflow.page ?? (isLocal && airflow.compose === true && wantsPlenumBackend(airflow))
+  return airflow.page ?? (target?.kind === 'service' && airflow.compose === true && wantsPlenumBackend(airflow))
 }
 
 export function pageRules(hub: Hub): PolicyRule[] {

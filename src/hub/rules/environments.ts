@@ -1,7 +1,4 @@
-/**
- * Checks each environment's Vault settings: addresses, client certificate and login method. For the embedded server,
- * checks the address on which it listens for containers.
- */
+/** Checks each environment's Vault settings: addresses, client certificate and login method. */
 import { isLoopbackHost } from '../../base/text/index.ts'
 import { plaintextSecretError } from '../plaintext-secret.ts'
 import type { Reference, VaultAuth } from '../hub.ts'
@@ -16,14 +13,7 @@ export function checkEnvironments({ draft, document, findings }: RuleContext): v
   for (const [name, target] of draft.hub.environments) {
     if (target.airflowLocation !== undefined)
       checkLocation(target.airflowLocation, ['environments', name, 'airflow_location'], findings)
-    const listen = ['environments', name, 'listen']
-    if (target.kind === 'embedded') {
-      if (target.listen !== undefined && !IPV4_AND_PORT.test(target.listen))
-        findings.error({ path: listen, on: 'value' }, NOT_IPV4_AND_PORT)
-      continue
-    }
-    if (document.has(listen)) findings.error({ path: listen, on: 'key' }, NOT_EMBEDDED)
-    if (target.kind === 'service') continue
+    if (target.kind !== 'remote') continue
     const path = ['environments', name, 'vault']
     checkAddress(target.address, [...path, 'address'], findings)
     target.otherAddresses.forEach((address, index) =>
@@ -69,17 +59,6 @@ const NOT_ABSOLUTE: Complaint = {
   code: 'hub-address',
   text: 'expected an absolute path, without $ or control characters',
   hint: "use the path on Airflow's machines, for example  airflow_credentials_dir: /etc/plenum",
-}
-const IPV4_AND_PORT = /^(?:\d{1,3}\.){3}\d{1,3}:[1-9]\d{0,4}$/
-const NOT_IPV4_AND_PORT: Complaint = {
-  code: 'hub-address',
-  text: 'expected an IPv4 address and a port',
-  hint: "for example  listen: 172.17.0.1:8200  (Docker's bridge address on most machines)",
-}
-const NOT_EMBEDDED: Complaint = {
-  code: 'hub-address',
-  text: 'listen is only supported for the embedded server',
-  hint: 'remove listen, or set vault: embedded',
 }
 
 function checkAuth(auth: VaultAuth, target: DocPath, isWritten: boolean, findings: Findings): void {

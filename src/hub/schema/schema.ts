@@ -318,14 +318,13 @@ const environment = z
       description:
         'embedded (the server that `plenum up` starts), service (OpenBao in the compose file), or the connection settings for an existing Vault.',
     }),
-    listen: nonEmpty.optional().meta({
-      description:
-        "Additional address on which the embedded server accepts TLS connections from containers. Use Docker's bridge address and a port, for example 172.17.0.1:8200.",
-      examples: ['172.17.0.1:8200'],
-    }),
+    // Hosts are upgraded first, and must still load the file.
+    listen: nonEmpty
+      .optional()
+      .meta({ description: 'Run `plenum upgrade`, which removes this key.', deprecated: true }),
     containers: z.boolean().optional().meta({
       description:
-        'Set to true if Airflow runs in containers. `plenum up` then writes a folder with Vault credentials for the containers to mount.',
+        'For an existing Vault: set to true if Airflow runs in containers. `plenum up` then writes a folder with Vault credentials for the containers to mount.',
     }),
     airflow_location: LOCATION.optional().meta({
       description:

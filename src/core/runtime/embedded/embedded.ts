@@ -23,7 +23,6 @@ import {
   writeKeyFile,
 } from '../../../server/index.ts'
 import { createChildToken, revokeSelf, saveSnapshot, staticToken, VaultClient } from '../../../vault/index.ts'
-import { listenForContainers } from './container-listener.ts'
 import { checkEmbeddedStore, rememberStore } from './missing-store.ts'
 import { embeddedOf, type OpenHub, runOf, shown } from '../open-hub.ts'
 import { dropOtherCredentials } from '../other-credentials.ts'
@@ -50,16 +49,10 @@ export interface Embedded {
 }
 
 /**
- * Starts the embedded server. If `listen` is set, it also listens for containers on that address. On failure, nothing
- * is left running.
+ * Starts the embedded server. On failure, nothing is left running.
  * @throws {ListenError | StoreError | KeyFileError}
  */
-export async function startEmbedded(
-  hub: OpenHub,
-  port: number,
-  observer: Observer,
-  listen?: string,
-): Promise<Embedded> {
+export async function startEmbedded(hub: OpenHub, port: number, observer: Observer): Promise<Embedded> {
   const { run, environment } = hub
   checkEmbeddedStore(hub, observer)
   if (run.data === run.path)
@@ -72,12 +65,10 @@ export async function startEmbedded(
   ensureStoresFile(run.data, hub.stores)
   let firstToken: Sensitive<string> | undefined
   const serverErrors = watchServerErrors(observer)
-  const containers = listen === undefined ? undefined : await listenForContainers(listen)
   const server = await startServer({
     ...(await settingsOf(hub, run, serverErrors)),
     storage: { kind: 'lmdb', folder: run.vault },
     port,
-    listeners: containers === undefined ? [] : [containers.listener],
     // This runs before the server listens, so that no other client can initialise a new store before Plenum does.
     beforeListen: async (core) => {
       if (!core.initialized) firstToken = await initialize(hub, core, observer)
@@ -87,7 +78,7 @@ export async function startEmbedded(
   })
   try {
     const { storeId } = server.core
-    const running = { pid: process.pid, address: server.address, storeId, containers: containers?.endpoint }
+    const running = { pid: process.pid, address: server.address, storeId }
     writeServerFile(run, running)
     rememberStore(hub, storeId, observer)
     return {

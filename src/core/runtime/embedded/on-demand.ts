@@ -32,8 +32,7 @@ function isOnDemandByDefault({ hub, environment, stores }: OpenHub): boolean {
 
 /** Call it before writing Airflow's settings for a server that need not keep running. */
 export function keepOnDemand(open: OpenHub): void {
-  const { target } = open
-  if (target.kind !== 'embedded' || target.containers === true || target.listen !== undefined) return
+  if (open.target.kind !== 'embedded') return
   if (isUnannounced(open) && starterOf(open) === undefined && !isOnDemandByDefault(open)) recordStarter(open, 'run')
 }
 

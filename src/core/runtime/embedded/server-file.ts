@@ -6,7 +6,6 @@
  * - The address is not on this machine, which could happen if the file was committed to a repository.
  */
 import { existsSync, realpathSync, rmSync } from 'node:fs'
-import type { ContainerEndpoint } from './container-listener.ts'
 import { writePrivateFile } from '../../../base/system/private-files.ts'
 import { isAlive } from '../../../base/system/proc.ts'
 import { isLoopbackHost } from '../../../base/text/index.ts'
@@ -20,8 +19,6 @@ export interface RunningServer {
   readonly address: string
   /** The ID of the server's store. The credentials of the `operator` role are kept in a folder named after this ID. */
   readonly storeId: string
-  /** The endpoint for containers, if the server listens for them. */
-  readonly containers?: ContainerEndpoint | undefined
 }
 
 /** The contents of `server.json`. */
@@ -52,19 +49,13 @@ function readWritten({ serverFile }: RunFolder): WrittenServer | undefined {
 }
 
 function parse(text: string): WrittenServer | undefined {
-  const { pid, address, storeId, folder, containers } = parseRecord(text) ?? {}
+  const { pid, address, storeId, folder } = parseRecord(text) ?? {}
   return typeof pid === 'number' &&
     typeof address === 'string' &&
     URL.canParse(address) &&
     isLoopbackHost(new URL(address).hostname) &&
     typeof storeId === 'string' &&
     typeof folder === 'string'
-    ? { pid, address, storeId, folder, ...(isContainerEndpoint(containers) ? { containers } : {}) }
+    ? { pid, address, storeId, folder }
     : undefined
-}
-
-function isContainerEndpoint(value: unknown): value is ContainerEndpoint {
-  if (typeof value !== 'object' || value === null) return false
-  const { address, authority } = value as Partial<Record<keyof ContainerEndpoint, unknown>>
-  return typeof address === 'string' && typeof authority === 'string'
 }

@@ -30,13 +30,23 @@ export async function askDocker(docker: Docker, args: readonly string[]): Promis
   return result.stdout
 }
 
-/** Returns why this machine cannot run the service. A missing image counts only with `pull`, if the download fails. */
-export async function whyNoService(
+/**
+ * Fails before a project gets a service that this machine cannot run. With `pull`, downloads a missing image.
+ * @throws {CommandError}
+ */
+export async function requireDocker(
   env: NodeJS.ProcessEnv,
   { folder, pull, signal }: Pick<Docker, 'signal'> & { readonly folder: string; readonly pull: boolean },
-): Promise<string | undefined> {
+): Promise<void> {
   const docker = findDocker(folder, env, signal)
-  if ('cause' in docker) return docker.message
+  const why = 'cause' in docker ? docker.message : await whyNoService(docker, pull)
+  if (why === undefined) return
+  throw new CommandError('service-unavailable', `this project's Vault runs in Docker with Airflow, but ${why}`, {
+    hint: 'nothing was changed; start Docker, and run the command again',
+  })
+}
+
+async function whyNoService(docker: Docker, pull: boolean): Promise<string | undefined> {
   const [engine, compose] = await Promise.all([whyNoEngine(docker), runDocker(docker, ['compose', 'version'])])
   if (engine !== undefined) return engine
   if (compose.failure !== undefined) return '`docker compose` is not installed'
@@ -82,6 +92,6 @@ async function whyNoImage(docker: Docker, observer = silent): Promise<string | u
 
 function unavailable(why: string): CommandError {
   return new CommandError('service-unavailable', `cannot use the OpenBao service: ${why}`, {
-    hint: `check that \`docker run --rm ${OPENBAO_IMAGE} version\` works on this machine`,
+    hint: `start Docker, and check that \`docker run --rm ${OPENBAO_IMAGE} version\` works on this machine`,
   })
 }

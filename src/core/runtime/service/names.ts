@@ -11,7 +11,7 @@ export const COMPOSE_SERVICE_FILE: string = `${VAULT_SERVICE} (run plenum up, or
 /** The file in `.plenum/compose`, and the service in it, that Airflow's API server extends. */
 export const API_SERVER_BASE = { file: 'api-server (run plenum up).yaml', service: 'api-server' } as const
 
-/** The file in `.plenum` that defines an environment's service. The compose files of earlier releases name it. */
+/** The file in `.plenum` that defines an environment's service. `COMPOSE_SERVICE_FILE` links to it. */
 export function serviceFileName(environment: string): string {
   return `${VAULT_SERVICE}.${environment} (run plenum up to create it).yaml`
 }

@@ -9,6 +9,7 @@ import { realPath } from '../../../base/system/programs.ts'
 import type { MissingStore } from '../embedded/missing-store.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { DATA_FILES } from './definition.ts'
+import { requireNoEarlierStore } from './earlier-store.ts'
 import { storeInServiceFile } from './files.ts'
 import {
   listStoreRecords,
@@ -23,6 +24,7 @@ import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 /** @throws {CommandError} */
 export function checkServiceStore(hub: OpenHub): void {
   requireOwnStore(hub)
+  requireNoEarlierStore(hub)
   const loss = findServiceLoss(hub)
   if (loss !== undefined) throw new CommandError(loss.code, loss.message, { hint: loss.hint })
 }

@@ -4,6 +4,7 @@
  * Invariant: a store has one server. Plenum starts one only during its turn, after removing the store's other
  * containers. For a container that the user starts, the store's port and OpenBao's file lock do the same job.
  */
+import { existsSync } from 'node:fs'
 import { dockerProblem, runDocker } from '../../docker/run.ts'
 import type { Endpoint } from '../endpoint.ts'
 import type { OpenHub } from '../open-hub.ts'
@@ -13,6 +14,7 @@ import { findServiceProject, runInProject } from './compose.ts'
 import { findPublisher, removeContainers, storeContainers } from './containers.ts'
 import { createStore } from './create.ts'
 import { dockerOf, type Engine, prepareEngine } from './docker.ts'
+import { dismissEarlierStores } from './earlier-store.ts'
 import { hasCertificates, storeInServiceFile, writeServerFiles, writeServiceFile } from './files.ts'
 import { VAULT_SERVICE } from './names.ts'
 import { requireServicePort, unusedPort } from './port.ts'
@@ -87,6 +89,8 @@ async function prepare(
 ): Promise<{ engine: Engine; store: ServiceStore }> {
   checkServiceStore(hub)
   const engine = await prepareEngine(hub, options)
+  // A store that an undone adoption left behind is not a new hub's.
+  if (!existsSync(hub.hub.file)) dismissEarlierStores(hub)
   const found = findServiceStore(hub) ?? (await createStore(hub, engine))
   // A temporary container is left over from a killed command. New certificates need a new server.
   await removeContainers(engine, found.id, ({ isTemporary }) => !isTemporary && hasCertificates(found))

@@ -195,8 +195,6 @@ export async function connectChart(
     ? []
     : [['notes', 'proof', `${plenum('adopt')} does not check the deployed release. To check it, run`, verify]]
   return {
-    environment: hub.environment,
-    isInUse: false,
     declare: (text) => text,
     write() {
       writeSecretFolders(hub, pods, endpoint)

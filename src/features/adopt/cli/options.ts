@@ -26,11 +26,6 @@ export const ADOPT_OPTIONS = {
   },
   '--allow-dirty': 'run even if there are uncommitted changes',
   '--skip <step>': { help: `skip a step: ${STEPS.join(', ')}`, parse: parseStep },
-  '--vault <kind>': {
-    help: 'which Vault the containers use (default for a new project: `service`, if Docker is available)',
-    choices: ['service', 'embedded'],
-  },
-  '--listen <host:port>': "Vault's address on this machine; for the service, 127.0.0.1:PORT",
   '--vault-address <url>':
     'for a chart, or an Airflow that already reads this Vault: add it as the environment named by -e',
   '--airflow-address <url>': 'the address at which Airflow reaches Vault, if it differs from --vault-address',
@@ -44,10 +39,7 @@ export const ADOPT_OPTIONS = {
   },
   ...RELEASE,
   ...KUBECTL,
-  '--wired': {
-    help: "Airflow already uses this hub's Vault: leave its settings unchanged",
-    conflicts: ['vault', 'listen'],
-  },
+  '--wired': "Airflow already uses this hub's Vault: leave its settings unchanged",
   '--except <pattern>': {
     help: 'keep the entries, variables or key files that match this pattern in place',
     repeat: true,
@@ -72,18 +64,7 @@ export const ADOPT_OPTIONS = {
   '--answer-join': { help: '', hidden: true },
   '--undo': {
     help: 'restore all files and rows that adopt changed',
-    conflicts: [
-      'skip',
-      'vault',
-      'listen',
-      'wired',
-      'except',
-      'removeRows',
-      'removeOld',
-      'airflowService',
-      'updateRelease',
-      'backend',
-    ],
+    conflicts: ['skip', 'wired', 'except', 'removeRows', 'removeOld', 'airflowService', 'updateRelease', 'backend'],
   },
 } as const
 export type AdoptFlags = Flags<typeof ADOPT_OPTIONS>

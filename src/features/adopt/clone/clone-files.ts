@@ -111,7 +111,7 @@ export function unsetForCompose(project: Project): LeftAlone[] {
   }))
 }
 
-/** `plenum import` and earlier adoptions copy the other secrets of `.env` to Vault, but programs still read them from the file. */
+/** `plenum import` copies the other secrets of `.env` to Vault, but programs still read them from the file. */
 export function isEnvCopy({ kind, id }: Pick<Wanted, 'kind' | 'id'>): boolean {
   return kind === 'secret' && id.endsWith(`/${ENV_SECRET}`)
 }

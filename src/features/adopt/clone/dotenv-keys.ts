@@ -30,10 +30,7 @@ const RECORD: VaultRecord<{ readonly keys: SavedKeys }> = {
   empty: { keys: {} },
 }
 
-/**
- * Matches a required compose variable, `${NAME:?message}`. The message may be empty, because earlier Plenum releases
- * did not write one.
- */
+/** Matches a required compose variable, `${NAME:?message}`, whose message is Plenum's or empty. */
 const REQUIRED = /^\$\{(\w+):\?(?:run plenum (adopt|up)[^}]*)?\}$/
 const KEY = /^AIRFLOW__\w+_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
 

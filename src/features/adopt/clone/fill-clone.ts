@@ -53,8 +53,8 @@ import { ownsFiles } from './find-values.ts'
 import { createMissing, type StoreSession } from '../store/create-missing.ts'
 import { readSavedKeys, restoreKeys, saveKeys } from './dotenv-keys.ts'
 import { addressOf, type Found, type Held, namesToSet, type Variables } from './model/given-values.ts'
-import { copyOldStore, retireOldStore } from '../upgrade/move-store.ts'
-import { findUnmoved, projectOf, readOldStore } from '../upgrade/old-store.ts'
+import { requireCurrentFiles } from '../project/old-files.ts'
+import { projectOf } from '../project/project-of.ts'
 import type { Project } from '../project/project.ts'
 import { readEntryOrNothing } from '../store/own-vault.ts'
 import { lackingVariables, ownsName } from './model/listed-values.ts'
@@ -100,6 +100,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   const processEnv = Object.fromEntries(Object.entries(given.env.all()).filter(([name]) => !name.startsWith('VAULT_')))
   const hub = { ...given, env: envSourceOf({ processEnv }) }
   const project = projectOf(hub)
+  requireCurrentFiles(project, hub)
   const inStore = <T>(work: (session: StoreSession) => Promise<T>): Promise<T> =>
     withVault({
       hub,
@@ -110,7 +111,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
       work: (endpoint, client) => work({ ...hub, endpoint, client, observer, signal }),
     })
 
-  const filled = await carryOver(hub, project, options)
+  const filled: FilledEntry[] = []
   const { empty, held, files } = await inStore(async (session) => ({
     files: ownsFiles(hub) ? await supplyKeys(session, project, dryRun) : [],
     ...(await readExternal(session)),
@@ -220,26 +221,6 @@ function openSource(hub: OpenHub, from: string | undefined): Source {
     `--from ${from} is neither another environment nor a readable file`,
     'pass a file of NAME=value lines, the folder of another checkout, or the name of a shared development environment',
   )
-}
-
-/** Moves this machine's own old store, after a teammate has moved the project to the service. */
-async function carryOver(hub: OpenHub, project: Project, options: FillOptions): Promise<FilledEntry[]> {
-  const { observer, dryRun } = options
-  const from = hub.target.kind === 'service' ? findUnmoved(hub, project) : undefined
-  if (from === undefined) return []
-  const old = await readOldStore(hub, { ...options, from }).catch((error: unknown) => {
-    if (!(error instanceof CommandError) || error.code !== 'store-vanished') throw error
-    const hint = `to copy the embedded store instead, whose values may be outdated, delete PLENUM_VAULT_FOLDER from ${project.draft.dotenv}`
-    warn(observer, `${error.message}, so nothing was copied`, hint, error.code)
-    return undefined
-  })
-  if (old === undefined) return []
-  const kept = dryRun === true ? [] : await copyOldStore(hub, old, { ...options, wins: 'service' })
-  if (dryRun !== true) await retireOldStore(hub, old)
-  for (const { where, text } of old.remarks) warn(observer, `${where}: ${text}`)
-  return old.addresses
-    .filter((address) => !kept.includes(address))
-    .map((address) => ({ address, from: `your old store in ${old.where}` }))
 }
 
 async function supplyKeys(session: StoreSession, project: Project, dryRun: boolean): Promise<string[]> {

@@ -13,7 +13,8 @@ import { interpolate } from '../../../sources/read/compose/interpolation.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { findRecipients } from '../env/recipients.ts'
 import type { Project } from '../project/project.ts'
-import { hadOtherStore } from '../upgrade/old-store.ts'
+import { findEmbeddedLoss } from '../../../core/runtime/embedded/missing-store.ts'
+import { findServiceStore } from '../../../core/runtime/service/store.ts'
 import {
   composeVariables,
   containerVariables,
@@ -111,7 +112,7 @@ export async function findValues(
 ): Promise<Found[]> {
   if (wanted.length === 0) return []
   const { file, isUnused, observer } = options
-  const isLost = hub.target.kind === 'service' && hadOtherStore(hub, project)
+  const isLost = hub.target.kind === 'service' && hadOtherStore(hub)
   const skipsFiles = isLost || !ownsFiles(hub)
   const sources = suppliedVariables(project, file, skipsFiles ? [] : ownVariables(project), isUnused)
   const old = filesBeforeAdoption(project)
@@ -134,7 +135,7 @@ export async function findValues(
   }
   if (rest.length > 0 && !skipsFiles)
     found.push(
-      ...(await fromFiles(hub, project, { ...options, wanted: rest, old, sources }).catch((error: unknown) => {
+      ...(await fromFiles(hub, project, { ...options, wanted: rest, old }).catch((error: unknown) => {
         if (!(error instanceof ImportError)) throw error
         warn(observer, `the project's files were not searched for values: ${error.message}`, error.hint)
         return []
@@ -148,6 +149,11 @@ export async function findValues(
     )
   const taken = new Set(found.map(({ entry }) => addressOf(entry)))
   return [...found, ...(file ? blanksIn(file, rest) : []).filter(({ entry }) => !taken.has(addressOf(entry)))]
+}
+
+function hadOtherStore(hub: OpenHub): boolean {
+  const lost = findEmbeddedLoss({ ...hub, target: { kind: 'embedded' } })
+  return lost !== undefined || findServiceStore(hub)?.isReplacement === true
 }
 
 /** An Airflow variable may be empty on purpose, as in an export. */

@@ -1,6 +1,6 @@
 /** Reads the project's files as they were before the commit that added plenum.yaml. */
 import { git, type GitCommand } from '../../../base/system/git.ts'
-import { decodeLossy, isText } from '../../../base/text/index.ts'
+import { isText } from '../../../base/text/index.ts'
 import { HUB_FILE } from '../../../core/runtime/open-hub.ts'
 import type { TextFile } from '../../../sources/read/index.ts'
 import type { Project } from '../project/project.ts'
@@ -28,16 +28,4 @@ export function filesBeforeAdoption(project: Project, change: 'M' | 'D' = 'M'): 
       return bytes === undefined || !isText({ bytes }) ? [] : [[path, { path, shown: name, bytes }] as const]
     }),
   )
-}
-
-/** Earlier releases replaced reads in Python with lookups. Returns the names that those reads had. */
-export function rewrittenNames(project: Project, old: ReadonlyMap<string, TextFile>): string[] {
-  const reads = (bytes: Buffer): string[] =>
-    decodeLossy({ bytes }).match(/[\w.]+[[(]\s*(?:key *= *)?["']\w+(?=["'])/g) ?? []
-  const python = [...old.values()].filter(({ shown }) => shown.endsWith('.py'))
-  const commit = python.length === 0 ? '' : adoptionCommit(project)
-  return python.flatMap(({ shown, bytes }) => {
-    const after = new Set(reads(run(project, 'cat-file', 'blob', `${commit}:./${shown}`) ?? bytes))
-    return reads(bytes).flatMap((read) => (after.has(read) ? [] : read.replace(/^[^]*["']/, '')))
-  })
 }

@@ -1,17 +1,14 @@
-/** Finds what the compose files lack for this environment: the env files of the services under `to`, or Vault's host. */
+/** Finds the services under `to` whose env files the compose files lack. */
 import { basename } from 'node:path'
 import { describeFailure } from '../../../base/findings/failure.ts'
 import { type Finding, note } from '../../../core/health/outcome.ts'
 import { serviceEnvFiles } from '../../../core/runtime/compose-links.ts'
-import { MOUNTED } from '../../../core/runtime/credential-files.ts'
-import { CONTAINER_HOST_NAME } from '../../../core/runtime/embedded/container-listener.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
 import { writeFiles } from '../project/journal.ts'
-import { projectOf } from '../upgrade/old-store.ts'
+import { projectOf } from '../project/project-of.ts'
 import type { Project } from '../project/project.ts'
-import { composeFilesOf } from './env-edits.ts'
 import { wireListedServices } from './wire-containers.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
@@ -22,15 +19,11 @@ export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
 /** These are only warnings, because the user may start Compose with more files than Plenum knows. */
 export function findUnwiredServices(open: OpenHub): Finding[] {
   const envs = containerEnvsOf(open.hub)
-  const needsHost = open.target.kind === 'embedded' && open.target.containers === true && process.platform === 'linux'
   const hasEnvFiles = envs.length + serviceEnvFiles(open).length > 0
-  if (open.served?.environment !== open.environment || !(needsHost || hasEnvFiles)) return []
+  if (open.served?.environment !== open.environment || !hasEnvFiles) return []
   let named: Map<string, string[]>
-  let ofHost: Finding[]
   try {
-    const project = projectOf(open)
-    named = envFilesByService(project)
-    ofHost = needsHost ? missingHost(project) : []
+    named = envFilesByService(projectOf(open))
   } catch (error) {
     const why = describeFailure(error).problems[0]?.message
     return [note(`the compose files were not checked: ${why}`, 'run `docker compose config --quiet`')]
@@ -40,7 +33,6 @@ export function findUnwiredServices(open: OpenHub): Finding[] {
     files.flatMap((file) => (file.includes('@') && !envs.some((env) => env.file === file) ? { service, file } : [])),
   )
   return [
-    ...ofHost,
     ...unread.map(({ service, project }) =>
       named.has(service)
         ? note(
@@ -68,16 +60,6 @@ export async function wireServices(open: OpenHub): Promise<string[]> {
   const changed = project.draft.changed()
   if (changed.length > 0) writeFiles(await project.edits())
   return changed
-}
-
-/** A file that was adopted with the Vault service has no route to an embedded server. */
-function missingHost(project: Project): Finding[] {
-  const text = composeFilesOf(project)
-    .map((path) => project.draft.read(path))
-    .join('\n')
-  if (!text.includes(MOUNTED.target) || text.includes('extra_hosts')) return []
-  const hint = `add "${CONTAINER_HOST_NAME}:host-gateway" to the extra_hosts of Airflow's services, and run \`docker compose up -d\``
-  return [note("without Docker Desktop, Airflow's containers cannot find the embedded server, and wait for it", hint)]
 }
 
 function envFilesByService(project: Project): Map<string, string[]> {

@@ -20,17 +20,10 @@ export interface ComposeWiring {
   readonly mounts: readonly { readonly source: string; readonly target: string }[]
   /** An env file that `plenum up` writes. */
   readonly envFile: string | undefined
-  /** The hostname that containers use to reach this machine, if Vault runs on it. */
-  readonly host: string | undefined
-  /** A hostname for this machine that the containers no longer need. */
-  readonly oldHost: string | undefined
   readonly service: VaultService | undefined
   /** Returns true if something outside the compose files still needs this Vault dev server. */
   readonly stays: (server: string) => boolean
 }
-
-/** Earlier Plenum releases mounted the credentials from the path in this `.env` variable. */
-export const OLD_FOLDER_VARIABLE = 'PLENUM_PROJECT_FOLDER'
 
 /** Matches the settings that select a secrets backend and pass its arguments. */
 export const BACKEND_SETTING: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/
@@ -115,7 +108,7 @@ function wired(given: readonly ComposeFile[], { addsToBase, unshared }: Layout):
     const file = having(name).findLast((yaml) => replacesEarlier(yaml, name)) ?? having(name)[0] ?? main
     for (const key of unshared) unshareIn(file, name, key)
     wireService(file, name, wiringOf(file))
-    for (const yaml of having(name)) dropOldWiring(yaml, name, wiringOf(yaml))
+    for (const yaml of having(name)) dropOtherWiring(yaml, name, wiringOf(yaml))
     for (const yaml of service === undefined ? [] : having(name)) {
       const keys = ['services', name, 'depends_on']
       if (yaml === file || yaml.tagAt(keys) === '!override' || yaml.namesAt(keys).includes(VAULT_SERVICE))
@@ -135,7 +128,7 @@ function wired(given: readonly ComposeFile[], { addsToBase, unshared }: Layout):
  * @throws {NotEditable} for `!reset`, which would discard new settings too.
  */
 function replacesEarlier(yaml: SharedYaml, service: string): boolean {
-  const parts = [[], ['volumes'], ['extra_hosts'], ['environment'], ['env_file']]
+  const parts = [[], ['volumes'], ['environment'], ['env_file']]
   const tags = parts.map((keys) => yaml.tagAt(['services', service, ...keys]))
   if (tags.includes('!reset'))
     throw new NotEditable(`!reset in the service ${service} would discard the Vault settings`)
@@ -156,17 +149,10 @@ function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): voi
     if (typeof yaml.at(at('env_file')) === 'string') yaml.set(at('env_file'), yaml.listAt(at('env_file')))
     yaml.add(at('env_file'), { path: wiring.envFile, required: false })
   }
-  if (wiring.host !== undefined && !written(yaml, name, 'extra_hosts').includes(wiring.host)) {
-    if (isMapping(yaml.at(at('extra_hosts')))) yaml.set(at('extra_hosts', wiring.host), 'host-gateway')
-    else yaml.add(at('extra_hosts'), `${wiring.host}:host-gateway`)
-  }
 }
 
-/**
- * Removes the settings that point to a dev server or to another environment. Also removes the mounts that earlier
- * versions of Plenum wrote.
- */
-function dropOldWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
+/** Removes the settings and mounts that lead to a dev server or to another environment. */
+function dropOtherWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
   const at = (...keys: string[]): string[] => ['services', name, ...keys]
   for (const setting of environmentOf(yaml, name).keys())
     if ((BACKEND_SETTING.test(setting) || setting === PAGE_SETTING) && !wiring.settings.has(setting))
@@ -177,24 +163,12 @@ function dropOldWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): v
     ) &&
     path !== wiring.envFile &&
     !wiring.mounts.some(({ source }) => source === path)
-  yaml.drop(
-    at('volumes'),
-    (one) => isMapping(one) && (isOld(textOf(one['source'])) || textOf(one['target']).includes(OLD_FOLDER_VARIABLE)),
-  )
+  yaml.drop(at('volumes'), (one) => isMapping(one) && isOld(textOf(one['source'])))
   yaml.drop(at('env_file'), (one) => isMapping(one) && isOld(textOf(one['path'])))
-  if (yaml.at(at('user')) === '${AIRFLOW_UID:?}:0') yaml.set(at('user'), '${AIRFLOW_UID:-50000}:0')
-  if (wiring.oldHost !== undefined) dropHost(yaml, at('extra_hosts'), wiring.oldHost)
   for (const server of wiring.devServers.filter((one) => !isReplaced(one, wiring))) {
     if (Array.isArray(yaml.at(at('depends_on')))) yaml.drop(at('depends_on'), (one) => one === server)
     else yaml.remove(at('depends_on', server))
   }
-}
-
-function dropHost(yaml: SharedYaml, keys: readonly string[], host: string): void {
-  const item = `${host}:host-gateway`
-  if (yaml.namesAt(keys).join() === item) yaml.remove(keys)
-  else if (yaml.at([...keys, host]) === 'host-gateway') yaml.remove([...keys, host])
-  else yaml.drop(keys, (one) => one === item)
 }
 
 /**

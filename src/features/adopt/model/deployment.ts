@@ -5,7 +5,7 @@ import type { Declaration, Parameter, ValuesSource } from '../../../sources/read
 export interface Deployment {
   /**
    * How Airflow is started. `elsewhere` means by something that Plenum does not edit: a shell, a managed service, or a
-   * plain Dockerfile. `cfg` means with an airflow.cfg that already points to the hub, as earlier releases wrote it.
+   * plain Dockerfile. `cfg` means with an airflow.cfg that already points to the hub, which Plenum does not edit either.
    */
   readonly kind: 'compose' | 'astro' | 'cfg' | 'helm' | 'elsewhere'
   /** The folder that contains the deployment's files and `.env`, relative to the project. */

@@ -4,7 +4,6 @@
  *   # plenum: AIRFLOW_CONN_PG was "postgres://etl:${PG_PASSWORD}@db"
  *
  * The rest of plenum.yaml has each variable's entry and field. For a key file, the text is its path in the project.
- * It is a comment because older releases reject any new key (decision 0058).
  */
 import { parseRecord } from '../../../base/json/record.ts'
 import { lineEndOf } from '../../../base/text/edit.ts'

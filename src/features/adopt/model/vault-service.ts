@@ -13,17 +13,6 @@ export interface VaultService {
   readonly clients: readonly Pick<Container, 'name' | 'networks' | 'networkMode'>[]
 }
 
-/** Thrown if the compose files rule out the Vault service, but not the embedded server. */
-export class ServiceUnfit extends NotWirable {
-  constructor(message: string) {
-    super(message, [rerunAdopt()])
-  }
-}
-
-/** The `.env` variable with the key folder of the service that earlier releases added. */
-export const OLD_KEYS_VARIABLE = 'PLENUM_VAULT_FOLDER'
-const OLD_VOLUMES = ['openbao-data', 'openbao-logs']
-
 const SERVICE = ['services', VAULT_SERVICE]
 const EXPLANATION = [
   'The Vault that holds the secrets during development. Plenum (see plenum.yaml) writes its file on each machine.',
@@ -42,11 +31,13 @@ export function addVaultService(
 ): void {
   const isolated = clients.find(({ networkMode }) => networkMode !== undefined)
   if (isolated !== undefined)
-    throw new ServiceUnfit(`the service ${isolated.name} sets network_mode, so it cannot reach other services by name`)
-  removeOldService(all)
+    throw unfit(
+      `the service ${isolated.name} sets network_mode, so it cannot reach the Vault service by name`,
+      'Remove',
+    )
   const present = all.find((yaml) => isGeneratedComposeFile(yaml.at([...SERVICE, 'extends', 'file'])))
   if (present === undefined && all.some((yaml) => yaml.at(SERVICE) !== undefined))
-    throw new ServiceUnfit(`the project still needs its own service named ${VAULT_SERVICE}`)
+    throw unfit(`the project still needs its own service named ${VAULT_SERVICE}`, 'Rename')
   const isNew = present === undefined || (present === main && main.at([...SERVICE, 'extends', 'file']) !== file)
   if (present === undefined) main.set(SERVICE, { extends: { file, service: VAULT_SERVICE } })
   else if (present === main) main.set([...SERVICE, 'extends', 'file'], file)
@@ -65,6 +56,10 @@ export function addVaultService(
   }
 }
 
+function unfit(why: string, remedy: 'Remove' | 'Rename'): NotWirable {
+  return new NotWirable(`${why}. ${remedy} it, or give plenum.yaml the address of another Vault`, [rerunAdopt()])
+}
+
 function networksFor(
   clients: VaultService['clients'],
   option: (network: string, key: string) => Json | undefined,
@@ -78,15 +73,6 @@ function networksFor(
   const publishes = (name: string): boolean =>
     (option(name, 'internal') ?? false) === false && (option(name, 'driver') ?? 'bridge') === 'bridge'
   return [...new Set(names.some(publishes) ? names : [...names, VAULT_SERVICE])]
-}
-
-/** Docker keeps the volumes, and with them the old data. */
-function removeOldService(files: readonly SharedYaml[]): void {
-  if (!files.some((yaml) => JSON.stringify(yaml.listAt([...SERVICE, 'volumes'])).includes(OLD_KEYS_VARIABLE))) return
-  for (const yaml of files) yaml.remove(SERVICE)
-  const rest = JSON.stringify(files.map((yaml) => yaml.at(['services'])))
-  for (const name of OLD_VOLUMES.filter((one) => !rest.includes(one)))
-    for (const yaml of files) yaml.remove(yaml.keysAt(['volumes']).join() === name ? ['volumes'] : ['volumes', name])
 }
 
 /** Makes `service` wait until Vault is healthy. A list becomes a mapping, because a list cannot have conditions. */

@@ -1,5 +1,5 @@
 /**
- * Connects a project's Airflow to the hub's Vault by editing the files that start Airflow. Also removes the old
+ * Connects a project's Airflow to the hub's Vault by editing the compose files that start Airflow. Also removes the old
  * backend's settings from all other files. Pure.
  *
  * Invariant: if Airflow already uses another persistent secret store, its settings are left unchanged. `plenum adopt`
@@ -13,14 +13,13 @@ import type { Hub } from '../../../hub/index.ts'
 import { OBJECT_KINDS } from '../../../hub/layout.ts'
 import { type Kwargs, refersToPlenumFile, readsOnlyHub } from '../../../sources/clean-up/backend-reach.ts'
 import type { Facts } from '../../doctor/index.ts'
-import { BACKEND_SETTING, type ComposeWiring, isReplaced, OLD_FOLDER_VARIABLE, wireCompose } from './compose.ts'
+import { BACKEND_SETTING, type ComposeWiring, isReplaced, wireCompose } from './compose.ts'
 import type { Deployment } from './deployment.ts'
 import { ignoreFilesOf, withRunFolderIgnored } from '../../../core/runtime/docker-ignore.ts'
 import type { Draft } from './draft.ts'
 import { formatOf, setSetting, settingsIn } from './settings.ts'
 import { SharedYaml } from './shared-yaml.ts'
 import { NotWirable, rerunAdopt } from './step.ts'
-import { OLD_KEYS_VARIABLE } from './vault-service.ts'
 import { jsonObjectOf } from '../../../airflow/index.ts'
 import { commandLine } from '../../../base/findings/command-line.ts'
 
@@ -36,21 +35,15 @@ export const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'
 
 /** @throws {NotEditable} */
 export function wire(draft: Draft, wiring: Wiring): void {
-  const { kind, files, included = [] } = wiring.deployment
-  const ruling = [...files, ...included]
-  const { settings } = wiring
+  const { files, included = [] } = wiring.deployment
   for (const path of wiring.files.filter((one) => formatOf(one) !== undefined)) {
     for (const [name, value] of settingsIn(draft, path)) {
       // An environment variable overrides its `_CMD` variant even when its value is empty.
-      const isKept = ruling.includes(path)
-        ? formatOf(path) === 'compose' || settings.has(name)
-        : value === '' && formatOf(path) === 'cfg'
+      const isKept = [...files, ...included].includes(path) || (value === '' && formatOf(path) === 'cfg')
       if (BACKEND_SETTING.test(name) && !isKept) setSetting(draft, path, name, undefined)
     }
   }
-  if (kind === 'compose' || kind === 'astro') return wireServices(draft, wiring)
-  const [file = ''] = ruling
-  for (const [name, value] of settings) setSetting(draft, file, name, value)
+  wireServices(draft, wiring)
 }
 
 function wireServices(draft: Draft, wiring: Wiring): void {
@@ -75,9 +68,6 @@ function wireServices(draft: Draft, wiring: Wiring): void {
     }),
   )
   for (const [index, file] of files.entries()) draft.write(file, wired[index] ?? '')
-  for (const name of [OLD_FOLDER_VARIABLE, OLD_KEYS_VARIABLE])
-    if (draft.variable(name) !== '' && !wired.some((text) => text.includes(name)))
-      setSetting(draft, draft.dotenv, name, undefined)
   for (const name of wiring.devServers) {
     const stays =
       !isReplaced(name, wiring) && wired.some((text) => new SharedYaml(text).at(['services', name]) !== undefined)

@@ -9,7 +9,6 @@ import { acceptedEntries } from '../model/accepted.ts'
 import type { Snapshot } from '../model/draft.ts'
 import { type UnmovedEntry } from '../model/movable.ts'
 import { NotWirable, rerunAdopt } from '../model/step.ts'
-import { ServiceUnfit } from '../model/vault-service.ts'
 import { ignoreInBuilds, importVaultCommands } from '../model/wiring.ts'
 import { shellQuote } from '../../../airflow/index.ts'
 import { caselessKey, type LookupChange, readingCode, storeOf } from '../../../sources/clean-up/index.ts'
@@ -21,8 +20,6 @@ import { type OpenedImport, variablesIn } from '../../import/index.ts'
 import type { ConsentRequest } from '../../../core/runtime/consent.ts'
 import { HUB_FILE, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { type AuthMethodProblem, findAuthMethodProblem } from '../project/chart-release.ts'
-import { serviceRefused } from '../survey/choose-vault.ts'
-import { recoverInClone } from '../clone/recover.ts'
 import { compareLookups } from './compare.ts'
 import { connect, type Connection, type ConnectOptions } from '../wiring/connect.ts'
 import { connectChart, withSharing } from '../chart/connect-chart.ts'
@@ -105,12 +102,8 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
     const { planned, changes, failed } = await attempt(survey, options, limits)
     const [change] = changes
     const { refusal } = planned
-    // Half a move would leave Airflow reading one Vault and Plenum writing to another.
-    if (refusal !== undefined && survey.choice.movesFrom !== undefined) throw serviceRefused(refusal.message)
-    if (refusal instanceof ServiceUnfit && survey.choice.amend !== undefined) {
-      if (options.vault === 'service') throw serviceRefused(refusal.message)
-      return planAdoption({ ...survey, ...survey.withoutService(refusal.message) }, options)
-    }
+    // Without the new wiring, the baseline would leave Airflow with none.
+    if (refusal !== undefined && options.baseline !== undefined) throw refusal
     // Airflow cannot be connected to Vault. Plan again, to discard the edits that assumed it could.
     if (refusal !== limits.refusal) {
       limits = { ...NO_LIMITS, refusal }
@@ -164,7 +157,6 @@ async function attempt(
       text: `${pattern} was not moved, because a comment suppresses its \`plenum doctor\` finding`,
     })
 
-  const recovered = takesValues ? await recoverInClone(survey, project, options) : []
   const { release } = survey
   const wires = !skip.includes('wiring') && options.wired !== true
   // A Helm chart is connected to Vault at the end of planning. If an earlier attempt failed to connect it
@@ -188,7 +180,7 @@ async function attempt(
   const spelled = hasPlenumBackend ? withOneSpelling(survey) : survey
   const { movable, held } = chooseMovable(spelled, project, before, limits.kept)
   const selection = selectEntries(spelled, (one) => takesValues && movable.has(one) && !isAccepted(one))
-  const imported = toImport(project, survey, { recovered, own: selection.entries, wasWired })
+  const imported = toImport(project, survey, selection.entries, wasWired)
   const objects = imported.filter(({ kind }) => kind !== 'secret')
   const delivery = { isConnected: first.connection !== undefined, writesEnvFiles: first.connection?.writesEnvFiles }
   const { refused } = limits
@@ -255,9 +247,8 @@ async function attempt(
     )
   if (release !== undefined && moves && refusal === undefined)
     draftOldValues(project, declared.hub, { ...options, isMoving })
-  const { environment } = connection ?? (survey.inPlace?.keepsLogin === true ? declared.hub : {})
-  const probeConsent =
-    environment === undefined ? undefined : draftLocation(project, declared.hub, { environment, wasWired }, options)
+  const isLocated = connection !== undefined || survey.inPlace?.keepsLogin === true
+  const probeConsent = isLocated ? draftLocation(project, declared.hub, wasWired, options) : undefined
   const isContext = project.containers().some(({ build }) => build?.context === project.folder)
   ignoreInBuilds(draft, projectFiles(project.folder, project.env.all()).paths, isContext)
 
@@ -301,8 +292,8 @@ async function attempt(
 }
 
 /** A chart takes two runs, and a clone of an adopted project lacks values. In place, Airflow gets a new login. */
-function isFirstAdoption({ release, oldStore, valueless, inPlace }: Survey, wasWired: boolean): boolean {
-  return (!wasWired || inPlace !== undefined) && (release ?? oldStore) === undefined && valueless.length === 0
+function isFirstAdoption({ release, valueless, inPlace }: Survey, wasWired: boolean): boolean {
+  return (!wasWired || inPlace !== undefined) && release === undefined && valueless.length === 0
 }
 
 const isDeclared = ({ hub }: Survey, id: string): boolean =>
@@ -311,12 +302,13 @@ const isDeclared = ({ hub }: Survey, id: string): boolean =>
 function toImport(
   project: Project,
   survey: Survey,
-  { recovered, own, wasWired }: Record<'recovered' | 'own', readonly ImportedEntry[]> & { readonly wasWired: boolean },
+  own: readonly ImportedEntry[],
+  wasWired: boolean,
 ): readonly ImportedEntry[] {
   const isChart = survey.release !== undefined
-  // Only a chart's secrets are copied. Earlier releases also copied those of env files, and declared them.
+  // Only a chart's secrets are copied. Any other stays in its file, unless `plenum import` has declared it.
   const wanted = own.filter(({ kind, id }) => kind !== 'secret' || (isChart && !wasWired) || isDeclared(survey, id))
-  const distinct = [...new Map([...recovered, ...wanted].map((one) => [`${one.kind}:${one.id}`, one])).values()]
+  const distinct = [...new Map(wanted.map((one) => [`${one.kind}:${one.id}`, one])).values()]
   return isChart ? withSharing(project, survey, distinct) : distinct
 }
 
@@ -337,7 +329,7 @@ function neededAsVariables(survey: Survey, entries: readonly ImportedEntry[], { 
   )
 }
 
-/** A clone may get some fields of a secret from git history, and others from its own files. */
+/** Merges the fields of a secret that is both imported and listed under `env_vars`. */
 function withSecrets(entries: readonly ImportedEntry[], secrets: readonly ImportedEntry[]): ImportedEntry[] {
   const merged = secrets.map((secret) => {
     const old = entries.find(({ kind, id }) => kind === 'secret' && id === secret.id)?.data.reveal()

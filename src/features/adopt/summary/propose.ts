@@ -20,7 +20,7 @@ interface Changes {
 
 export function proposalOf(planned: Planned, { edits, changes, secrets, permissions }: Changes): Proposal {
   const { project, survey } = planned
-  const { oldStore, inPlace, sources } = survey
+  const { inPlace, sources } = survey
   const unread = sources.passedOver.map(({ file, why, call }) => ({
     where: project.pathOf(file),
     text: `not read: ${why}; run \`${call}\` to read it`,
@@ -30,12 +30,11 @@ export function proposalOf(planned: Planned, { edits, changes, secrets, permissi
     remarks: [
       ...permissions,
       ...project.draft.remarks,
-      ...(oldStore?.remarks ?? []),
       ...(inPlace === undefined ? [] : cautionsOf(changes)),
       ...unread,
     ],
     findings: findingsOf(planned),
-    vault: [...new Set([...(oldStore?.addresses ?? []), ...changes.map(({ address }) => address)])],
+    vault: [...new Set(changes.map(({ address }) => address))],
     readers: readersOf(planned),
     services: servicesOf(planned),
     unmovable: unmovableSecrets(planned, secrets),

@@ -160,7 +160,6 @@ function* wiring(
     ]
   }
   yield* connection?.steps ?? []
-  if (connection !== undefined && survey.choice.note !== undefined) yield survey.choice.note
   if (unapplied.length > 0)
     yield [
       'left',
@@ -329,27 +328,17 @@ function* values(
   const lacking = survey.valueless.filter((one) => one.kind !== 'secret' && !filled.has(caselessKey(one)))
   if (lacking.length === 0) return
   const ids = someOf(lacking.map(({ id }) => id))
-  const { environment } = connection ?? survey.early
-  // The project uses a Vault compose service, but Plenum read only the embedded store. The missing values may be in
-  // that service.
-  if (connection?.isInUse === true)
-    yield [
-      'notes',
-      'value',
-      `These entries were not checked, because they may exist only in the Vault that runs under docker compose: ${ids}`,
-      commandLine('verify', environment),
-    ]
-  else
-    yield [
-      'left',
-      'value',
-      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? `If you moved the entries to another project, run ${plenum('apply')}. ` : ''}${survey.release === undefined ? fromElsewhere() : 'Add the values before you upgrade the release'}`,
-      ...lacking.map(({ kind, id }) => commandLine(`add ${kind} ${shellQuote(id)}`, environment)),
-    ]
+  const { environment } = survey.early
+  yield [
+    'left',
+    'value',
+    `plenum.yaml declares ${ids}, but no value was found in this Vault. ${survey.early.hub.teams ? `If you moved the entries to another project, run ${plenum('apply')}. ` : ''}${survey.release === undefined ? fromElsewhere() : 'Add the values before you upgrade the release'}`,
+    ...lacking.map(({ kind, id }) => commandLine(`add ${kind} ${shellQuote(id)}`, environment)),
+  ]
 }
 
 const fromElsewhere = (): string =>
-  `If an env file has the values, run ${plenum('up --from FILE')}. If this is a shallow clone, fetch the full git history and run ${plenum('up')}. Otherwise use ${plenum('backup restore')} (docs/operate/backup.md), or add the values`
+  `In a clone, run ${plenum('up')}. If an env file has the values, run ${plenum('up --from FILE')}. Otherwise use ${plenum('backup restore')} (docs/operate/backup.md), or add the values`
 
 /**
  * The codes of findings that this report omits. Another step reports some of them, and the rest are unrelated to
@@ -399,8 +388,8 @@ function* defects({ survey, project }: Planned): Generator<Item> {
     ]
 }
 
-function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Planned): Generator<Item> {
-  const { environment } = connection ?? hub
+function* undefinedValues({ undefinedIds, survey, hub, project }: Planned): Generator<Item> {
+  const { environment } = hub
   const add = ({ kind, id, project: owner, connType }: UndefinedEntry): string =>
     commandLine(
       [

@@ -8,13 +8,12 @@ import { readHelm } from '../../../sources/read/index.ts'
 import { type ChartOptions, chartFlags } from '../project/chart-release.ts'
 import { configuredSettings, plainEnvironment } from '../project/processes.ts'
 import type { Project } from '../project/project.ts'
-import type { VaultChoiceOptions } from './choose-vault.ts'
 import { KWARGS } from '../model/wiring.ts'
 import { hostConfig } from '../project/host-airflow.ts'
 import { chooseInPlace, type InPlace } from '../in-place/model/choice.ts'
 import { type OwnBackend, ownBackends, type Settings } from '../in-place/model/own-backend.ts'
 
-interface Options extends ChartOptions, EnvironmentOptions, VaultChoiceOptions {
+interface Options extends ChartOptions, EnvironmentOptions {
   readonly skip?: readonly string[] | undefined
   readonly wired?: boolean | undefined
   readonly removeOld?: boolean | undefined
@@ -23,7 +22,7 @@ interface Options extends ChartOptions, EnvironmentOptions, VaultChoiceOptions {
 
 /** Returns undefined for an ordinary adoption. @throws {CommandError} */
 export function findInPlace(project: Project, options: Options): InPlace | undefined {
-  const { environment, vaultAddress, wired, vault, skip = [] } = options
+  const { environment, vaultAddress, wired, skip = [] } = options
   const found = { folder: project.folder, file: project.at(HUB_FILE) }
   const hub = existsSync(found.file) ? peekHub(found, options) : undefined
   // Opening the hub reports what is wrong with plenum.yaml.
@@ -32,7 +31,7 @@ export function findInPlace(project: Project, options: Options): InPlace | undef
   const devServers = vaultAddress === undefined ? project.devServers() : []
   const backends = backendsOf(project).filter(({ url }) => !url || !devServers.includes(new URL(url).hostname))
   const target = hub?.environments.get(environment)
-  const mayMove = vault !== undefined || skip.includes('wiring')
+  const mayMove = skip.includes('wiring')
   const inPlace = wired === true ? undefined : chooseInPlace({ ...options, backends, target, mayMove })
   const [flag] = chartFlags(options)
   if (inPlace === undefined && flag !== undefined && project.deployment.kind !== 'helm')

@@ -33,7 +33,7 @@ import { HUB_FILE, type OpenHub, shown } from '../../../core/runtime/open-hub.ts
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { type ReleaseFacts, releaseNames } from './chart-names.ts'
 import { amendHub, type ChartOptions, validateChartOptions, validateVaultAddress } from '../project/chart-release.ts'
-import { chooseVault, embeddedBecause, type VaultChoice, type VaultChoiceOptions } from './choose-vault.ts'
+import { chooseVault } from './choose-vault.ts'
 import {
   type Database,
   type DatabaseOptions,
@@ -43,7 +43,6 @@ import {
   readReleaseDatabase,
 } from './database.ts'
 import { type LiveRelease, readLiveRelease } from './live-release.ts'
-import { type OldStore, readOldStore } from '../upgrade/old-store.ts'
 import { readClosedConfigs } from '../project/closed-config.ts'
 import { requireAccess } from '../project/permissions.ts'
 import { NO_STORES, processesOf, type Stores } from '../project/processes.ts'
@@ -62,16 +61,24 @@ import { processEnvOf } from '../../../core/runtime/process-env.ts'
 import { configFolder } from '../../../core/runtime/config-folder.ts'
 import { readingOfSecrets } from './secret-variables.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { requireCurrentFiles } from '../project/old-files.ts'
 
 export type AdoptStep = 'secrets' | 'database' | 'wiring' | 'code' | 'proof'
 
 export interface SurveyOptions
   extends DatabaseOptions,
-    VaultChoiceOptions,
     Omit<ChartOptions, 'airflowVersion'>,
     Pick<
       ImportOptions,
-      'environment' | 'processEnv' | 'consent' | 'except' | 'prefer' | 'airflowVersion' | 'provider' | 'backend'
+      | 'environment'
+      | 'processEnv'
+      | 'consent'
+      | 'except'
+      | 'prefer'
+      | 'airflowVersion'
+      | 'provider'
+      | 'backend'
+      | 'isUpgrading'
     > {
   /** The compose files or chart values files that start Airflow, in `-f` order. Default: detected automatically. */
   readonly file?: readonly string[] | undefined
@@ -83,6 +90,14 @@ export interface SurveyOptions
   /** Removes a chart's old values and database rows, if the probe sees its pods read from Vault. Implies `kubectl`. */
   readonly removeOld?: boolean | undefined
   readonly observer: Observer
+  /** Edits that come before adopt's own, and are written with them. */
+  readonly baseline?: Baseline | undefined
+}
+
+export interface Baseline {
+  readonly hub: (text: string) => string
+  /** @throws {NotEditable} */
+  readonly files: (project: Project) => void
 }
 
 export interface Survey {
@@ -103,23 +118,16 @@ export interface Survey {
   readonly hub: ImportHub
   /** The hub before adopt declares any entries. */
   readonly early: OpenHub
-  readonly choice: VaultChoice
   /** Set if Airflow already reads the hub's Vault with settings of its own. */
   readonly inPlace: DeclaredInPlace | undefined
   /** The kwargs of Airflow's own Vault backend, if the files show them. */
   readonly oldKwargs: Kwargs | undefined
   /** The steps that this run leaves out. */
   readonly skip: readonly AdoptStep[]
-  /** The data that this run moves to the Vault service. */
-  readonly oldStore: OldStore | undefined
-  /** Returns what differs if a new project gets the embedded server after all. */
-  readonly withoutService: (why: string) => Pick<Survey, 'hub' | 'early' | 'choice'>
   /** The stores that Airflow's lookups currently read from. */
   readonly stores: Stores
   /** The entries that plenum.yaml declares as `external` and that have no value in this Vault, as in a fresh clone. */
   readonly valueless: readonly DeclaredEntry[]
-  /** The entries whose value was deleted from Vault, as `kind:id`. */
-  readonly deleted: ReadonlySet<string>
   readonly asked: SpellingRules['asked']
   readonly teams: Teams
   /** Set if Airflow is deployed with Helm. */
@@ -143,7 +151,7 @@ const UNCHANGED: Reason = { why: 'its settings do not change' }
 const ALL_STEPS: readonly AdoptStep[] = ['secrets', 'database', 'wiring', 'code', 'proof']
 
 export async function surveyProject(path: string, deployment: Deployment, options: SurveyOptions): Promise<Survey> {
-  const { observer, signal } = options
+  const { observer, signal, baseline } = options
   if (options.removeOld === true && deployment.kind !== 'helm')
     throw usageError('--remove-old applies only to a Helm chart', "for a compose project's database, use --remove-rows")
   if (options.updateRelease === true && deployment.kind !== 'helm')
@@ -174,6 +182,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
       amend: (text, isNew) => withInPlace(amendForFlags(text, isNew), chosen, options.environment, isNew),
     }),
     ...(!isChart && !chosen && { amend: namingStore(first, processEnvOf(options)) }),
+    ...(baseline && { amend: baseline.hub }),
     hub: path,
     processEnv: first.env.all(),
     seenVersion: inFiles.airflow,
@@ -207,9 +216,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
   if (isChart || chosen !== undefined) validateVaultAddress(opened.declaring([], 'trial').hub, options)
   const inPlace = chosen && (await declareInPlace(first, opened, chosen, { ...asGiven, observer, signal }))
   const written = inPlace?.hub ?? opened
-  const wires = !skip.includes('wiring') && options.wired !== true
-  const choice = await chooseVault(first, written.current, { ...options, wires })
-  const { amend, movesFrom } = choice
+  const isNew = written.current === undefined
+  const amend = await chooseVault(first, written.declaring([], 'trial').hub, { ...options, isNew })
   const hub = amend === undefined ? written : openImportHub({ ...asGiven, amend }, silent, versions)
   const early = hub.declaring([], 'trial').hub
   if (isChart) validateChartOptions(first, early, hub, options)
@@ -217,9 +225,14 @@ export async function surveyProject(path: string, deployment: Deployment, option
   if (inPlace?.keepsLogin === true && inPlace.isNewHub)
     requireNoCopiedBackend(early, 'an Airflow that keeps its own settings', WITH_WHEEL)
   if (options.wired === true) requireReachableVault(deployment, { facts: inFiles, early })
-  const open = (): Project =>
-    new Project(path, deployment, options, options.airflowVersion ?? early.hub.airflow.version).supply(closed)
+  const open = (): Project => {
+    const version = options.airflowVersion ?? early.hub.airflow.version
+    const fresh = new Project(path, deployment, options, version).supply(closed)
+    baseline?.files(fresh)
+    return fresh
+  }
   const project = open()
+  requireCurrentFiles(project, early)
   const { code: own, unseen } = project.code()
   const release = isChart ? releaseNames(project, early, options) : undefined
   if (options.removeOld === true && release?.isGuess === true)
@@ -244,10 +257,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const found = [...rows, ...sources.readings, ...inSecrets].flatMap((one) => one.found)
   const processes = processesOf(project, NO_STORES)
   const asked = requestedSpellings(found.flatMap(lookupOf), { code: readingCode(code), uses, processes })
-  const oldStore = movesFrom && (await readOldStore(early, { from: movesFrom, observer, signal }))
-  const { vault, deleted, fromBackend } = oldStore
-    ? { vault: oldStore.values, deleted: oldStore.deleted, fromBackend: oldStore.fromBackend }
-    : await readStored(hub.current, options)
+  const { vault, fromBackend } = await readStored(hub.current, options)
   const { target } = early
   const teams = teamsOf({
     hub: early.hub.name,
@@ -283,19 +293,11 @@ export async function surveyProject(path: string, deployment: Deployment, option
     readings,
     hub,
     early,
-    choice,
     inPlace,
     oldKwargs: backendsOf(project).find(({ kwargs }) => kwargs !== undefined)?.kwargs,
     skip,
-    oldStore,
-    withoutService: (why) => ({
-      hub: written,
-      early: written.declaring([], 'trial').hub,
-      choice: embeddedBecause(why),
-    }),
     asked,
     teams,
-    deleted,
     secrets: secretsInFiles({
       facts,
       code: own,
@@ -395,10 +397,8 @@ function inDatabase(files: readonly Reading[], rows: readonly Reading[]): FoundE
 async function readStored(
   hub: OpenHub | undefined,
   { observer, signal }: SurveyOptions,
-): Promise<{ vault: Store; deleted: Set<string>; fromBackend: Store }> {
-  if (hub === undefined || hub.hub.entries.length === 0)
-    return { vault: new Map(), deleted: new Set(), fromBackend: new Map() }
-  const deleted = new Set<string>()
+): Promise<{ vault: Store; fromBackend: Store }> {
+  if (hub === undefined || hub.hub.entries.length === 0) return { vault: new Map(), fromBackend: new Map() }
   requireOwnVault(hub)
   const { entries, vault } = hub.hub
   const read = await withVault({
@@ -409,10 +409,9 @@ async function readStored(
     work: (_, client) =>
       mapBounded(entries, client.pace, async ({ kind, id, path }) => {
         const secret = await readEntryOrNothing(client, vault.mount, path, signal)
-        if (secret?.kind === 'deleted') deleted.add(`${kind}:${id}`)
         return secret?.kind === 'found' ? [{ kind, id, data: secret.data, marks: secret.customMetadata }] : []
       }),
   })
   const fromBackend = storeOf(read.flat().filter(({ marks }) => FROM_BACKEND in marks))
-  return { vault: storeOf(read.flat()), deleted, fromBackend }
+  return { vault: storeOf(read.flat()), fromBackend }
 }

@@ -7,7 +7,6 @@ import type { ProbedId } from '../../../core/probe/answer.ts'
 import type { ConsentOptions } from '../../../core/runtime/consent.ts'
 import { type OperationOptions, silent, withStep } from '../../../core/runtime/observer.ts'
 import { reopenHub } from '../../../core/runtime/open-hub.ts'
-import { findRunning } from '../../../core/runtime/embedded/running.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
 import { accessOf, centralReader, roleOf } from '../../../hub/index.ts'
@@ -27,7 +26,6 @@ import { resolveServices } from '../project/resolved.ts'
 import { stackOf } from '../survey/database.ts'
 import { namesOf } from '../survey/entries.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
-import { plenum } from '../../../base/findings/command-line.ts'
 
 const INSTALLS_AT_START = /\bpip3? +install\b/
 
@@ -81,19 +79,9 @@ export async function observeBefore(planned: Planned, options: OperationOptions 
 }
 
 /** Returns why containers could not log in to Vault during this command. */
-async function whyNoTrial(
-  { hub, survey, connection, project }: Planned,
-  signal: AbortSignal,
-): Promise<Reason | undefined> {
-  if (survey.oldStore !== undefined)
-    return { why: 'the values are moving to the Vault service', todo: 'run adopt again' }
-  if ((connection?.environment ?? hub.environment) !== hub.environment)
-    return { why: 'it reads another environment', todo: `run ${plenum('adopt --vault service')}` }
+async function whyNoTrial({ hub, project }: Planned, signal: AbortSignal): Promise<Reason | undefined> {
   if (roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)).login !== undefined)
     return { why: "it logs in with its platform's token", todo: 'list it under env_vars yourself' }
-  const running = hub.target.kind === 'embedded' ? await findRunning(hub.run) : undefined
-  if (running !== undefined && running.containers === undefined)
-    return { why: 'the running embedded server is closed to containers', todo: `run ${plenum('down')}, ${AGAIN}` }
   const isAstroService = project.deployment.kind === 'astro' && hub.target.kind === 'service'
   if (isAstroService && (await findRunningService(hub, signal)) !== undefined)
     return { why: "Vault is running in Astro's network", todo: `run \`astro dev stop\`, ${AGAIN}` }

@@ -38,7 +38,7 @@ import { prepareComparison } from './compare-undone.ts'
 import { draftCurrentValues } from './current-values.ts'
 import { contentOf } from '../project/journal.ts'
 import { isUnreadable, requireAccess } from '../project/permissions.ts'
-import { hasOldEnvironment } from '../upgrade/old-environment.ts'
+import { hasOldEnvironment } from '../../../core/runtime/old-wiring.ts'
 import { modeOfDeleted, NEW_FILE, Project } from '../project/project.ts'
 import { missingRows, readKeptRows, restoreRows } from './restore-rows.ts'
 import { relocator, restoredProject } from './restored-project.ts'
@@ -166,11 +166,11 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       // A partial undo would put the old values back without the current ones.
       if (hasNewer && blocked.length > 0) return { isApproved: true, files, left: blocked }
       const open = (): Project => new Project(path, project.deployment, options)
-      if (hasOldEnvironment(open(), hub))
+      if (hasOldEnvironment(hub.hub))
         warn(
           observer,
           'the undo restores the values from before the adoption, even if you changed them with -e compose',
-          `to keep the current values, run ${plenum('adopt --vault service')} first`,
+          `to keep the current values, run ${plenum('upgrade')} first`,
         )
       for (const option of switchedOptions(contents))
         warn(

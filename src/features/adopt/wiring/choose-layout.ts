@@ -3,18 +3,14 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { MOUNTED } from '../../../core/runtime/credential-files.ts'
 import { roleFoldersIn } from '../../../core/workloads/role-folders.ts'
 import { accessOf, centralReader, roleOf, setValue } from '../../../hub/index.ts'
-import { OLD_ENVIRONMENT } from '../model/environments.ts'
 import type { Project } from '../project/project.ts'
 import type { VaultRoute } from './reach-vault.ts'
-import { keepsOldStart } from './waiting.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
-/** `isChosen` is true if the user passed `--vault`. */
-export function withChosenLayout(project: Project, route: VaultRoute, isChosen: boolean): VaultRoute {
+export function withChosenLayout(project: Project, route: VaultRoute): VaultRoute {
   const { hub, target } = route.hub
   const hasFolder = project.hasContainers && roleOf(accessOf(hub, target), centralReader(hub)).login === undefined
-  const isOld = route.keys !== undefined || keepsOldStart(project, route.hub, isChosen)
-  if (hub.airflow.compose === true || !hasFolder || isOld) return route
+  if (hub.airflow.compose === true || !hasFolder) return route
   return {
     ...route,
     hub: { ...route.hub, hub: { ...hub, airflow: { ...hub.airflow, compose: true } } },
@@ -32,12 +28,10 @@ export function requireSameEnvironment(project: Project, { hub: open }: VaultRou
   const mounts = project.airflow().flatMap((one) => one.mounts.filter((mount) => mount.target === MOUNTED.target))
   const [named] = roleFoldersIn(mounts.map(({ source }) => source))
   // A clone that has not chosen yet is a developer's.
-  const [local] = [...hub.environments].find(([, one]) => one.kind !== 'remote' && one.containers === true) ?? []
+  const [local] = [...hub.environments].find(([, one]) => one.kind === 'service') ?? []
   const isOpen = target.kind === 'remote' && hub.airflow.compose === true
   const environment = named?.environment ?? served?.environment ?? (isOpen ? local : undefined) ?? open.environment
-  const isLeavingOld = environment === OLD_ENVIRONMENT && target.kind !== 'remote'
-  if (mounts.length === 0 || environment === open.environment || isLeavingOld || !hub.environments.has(environment))
-    return
+  if (mounts.length === 0 || environment === open.environment || !hub.environments.has(environment)) return
   throw new CommandError('folder-environment', `this folder's containers read ${environment}; nothing was changed`, {
     hint: [
       `run ${plenum('adopt', environment)}, whose compose file serves every environment`,

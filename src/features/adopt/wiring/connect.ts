@@ -8,8 +8,7 @@ import { type ComposeWiring, hasAddress } from '../model/compose.ts'
 import { requireUnmanaged } from '../model/managed.ts'
 import { formatOf } from '../model/settings.ts'
 import { type Item, NotWirable, rerunAdopt } from '../model/step.ts'
-import { OLD_KEYS_VARIABLE } from '../model/vault-service.ts'
-import { importCommands, importVaultCommands, KWARGS, requireNoOtherStore, type Wiring } from '../model/wiring.ts'
+import { importCommands, importVaultCommands, KWARGS, requireNoOtherStore, wire, type Wiring } from '../model/wiring.ts'
 import { type AirflowSettings, shellQuote } from '../../../airflow/index.ts'
 import { environmentName } from '../../../airflow/render.ts'
 import { PLENUM_BACKEND, readsKwargsCommand, wantsPlenumBackend } from '../../../airflow/settings.ts'
@@ -18,49 +17,38 @@ import { accessOf, centralReader, type HubRole, NotEditable, roleOf, shortRoleNa
 import { COMPOSE_NAMES } from '../../../sources/read/compose/chosen-files.ts'
 import { decodeLossy } from '../../../sources/read/index.ts'
 import {
-  airflowCredentialFiles,
-  airflowCredentialsDir,
-  airflowSettings,
   composePaths,
   composeService,
   hasVaultService,
   mountedSettings,
 } from '../../../core/credentials/airflow-files.ts'
 import { MOUNTED } from '../../../core/runtime/credential-files.ts'
-import { CONTAINER_HOST_NAME } from '../../../core/runtime/embedded/container-listener.ts'
-import { mayBeTracked } from '../../../core/entries/env-files.ts'
 import { isLoopback } from '../../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
 import { withChosenBackend, withUnknownPythonPath } from './choose-backend.ts'
 import { extendPythonPath, hasModule } from '../env/env-edits.ts'
 import { pythonPathOf } from '../model/observed.ts'
-import { wireWithWaiting } from './waiting.ts'
 import { requireRunnable, startOnHost } from './on-host.ts'
 import { processesOf } from '../project/processes.ts'
 import type { Project } from '../project/project.ts'
 import { provide } from '../provider/provide.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
-import type { VaultChoiceOptions } from '../survey/choose-vault.ts'
 import { routeToVault, type VaultRoute } from './reach-vault.ts'
 import { isInside } from '../../../base/system/programs.ts'
 import { requireSameEnvironment, withChosenLayout } from './choose-layout.ts'
 import { wireListedServices } from '../env/wire-containers.ts'
 import { wireWriter } from './wire-writer.ts'
 import { commandLine, plenum } from '../../../base/findings/command-line.ts'
+import { roleFoldersIn } from '../../../core/workloads/role-folders.ts'
 
-export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
+export type ConnectOptions = Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
 
-export interface Connection extends Pick<VaultRoute, 'declare' | 'write'> {
-  /**
-   * Returns the commands that start Vault and Airflow. `changed` lists the IDs that this run writes to the embedded
-   * store.
-   */
-  next(changed: readonly string[]): string[]
-  /** The plenum.yaml environment that Airflow uses. */
-  readonly environment: string
-  /** Whether Airflow uses the old `compose` environment, and that is already set up on this machine. */
-  readonly isInUse: boolean
+export interface Connection extends Pick<VaultRoute, 'declare'> {
+  /** Returns the commands that start Vault and Airflow. */
+  next(): string[]
+  /** Writes what git does not get, once Vault has the values. */
+  write?(): void
   /** Whether this run writes the env files of other compose services. */
   readonly writesEnvFiles?: boolean
   readonly hasPlenumBackend?: boolean
@@ -79,11 +67,11 @@ export async function connect(
   const { draft, deployment } = project
   const compose = project.composeCommand(survey.observed.envFiles)
   const wasWired = processesOf(project, survey.stores).every(({ readsHub }) => readsHub)
-  const toVault = await routeToVault(project, survey.early, options, compose)
+  const toVault = await routeToVault(project, survey.early)
   const { refusal: undeliverable, ...route } = withChosenBackend(project, survey, toVault)
   requireSameEnvironment(project, route)
-  const way = withChosenLayout(project, route, options.vault !== undefined)
-  const { keys, endpoint, hub } = way
+  const way = withChosenLayout(project, route)
+  const { endpoint, hub } = way
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
   const place = { address: survey.inPlace?.url ?? endpoint.airflowAddress ?? endpoint.address, vault: hub.hub.vault }
   const isRun = deployment.kind === 'elsewhere'
@@ -91,7 +79,7 @@ export async function connect(
     requireUnmanaged(deployment, survey)
     if (isRun) requireRunnable(project, survey, place)
     requireWirable(project, survey, options, role)
-    const { pythonPath, ...reader } = readerOf(project, way, role)
+    const { pythonPath, ...reader } = project.hasContainers ? readerOf(project, way, role) : NO_READER
     const wiring: Wiring = {
       ...reader,
       deployment,
@@ -102,7 +90,6 @@ export async function connect(
       service: hasVaultService(hub)
         ? { file: pathInCompose(project, composePaths(hub, role).service), clients: project.airflow() }
         : undefined,
-      oldHost: survey.choice.movesFrom === 'embedded' && !needsHost(project, survey) ? CONTAINER_HOST_NAME : undefined,
       stays: (server) => isUsed(project, survey, server),
     }
     requireNoOtherStore(draft, wiring, place, importCommands(survey.facts, deployment, survey.oldKwargs))
@@ -112,29 +99,22 @@ export async function connect(
       if (base !== undefined)
         hideFromCompose(draft, deployment.files[0] ?? '', base, [...wiring.airflow, VAULT_SERVICE])
     }
-    if (!isRun) wireWithWaiting(project, hub, wiring, options.vault !== undefined)
+    if (project.hasContainers) wire(draft, wiring)
+    else if (!isRun) requireOwnConfig(project, hub)
     else
       draft.remarks.push({
         where: 'Airflow',
         text: `must be started with ${plenum('run')}, or it cannot read the values after they move to Vault`,
       })
+    if (hub.target.kind === 'service' && !readsKwargsCommand(hub.hub.airflow.version))
+      draft.remarks.push({ where: 'Airflow', text: CANNOT_WAIT })
     const services = project.airflow()
     const mayExtend = hub.hub.airflow.backend === 'plenum' || withUnknownPythonPath(project, survey) === undefined
     if (pythonPath && mayExtend && [...reader.settings.values()].includes(PLENUM_BACKEND) && !services.every(hasModule))
       extendPythonPath(project, escaped(pythonPath), (one) => pythonPathOf(survey.observed, one, services))
-    if (keys !== undefined) draft.setVariable(OLD_KEYS_VARIABLE, keys)
-    if (
-      keys !== undefined &&
-      draft.isChanged(draft.dotenv) &&
-      mayBeTracked(project.at(draft.dotenv), project.env.all())
-    )
-      draft.remarks.push({
-        where: draft.dotenv,
-        text: `this file is tracked by git; do not commit the variable ${OLD_KEYS_VARIABLE}, because it contains a path that is specific to this machine`,
-      })
     if (!wasWired) provide(project, survey, options)
     if (undeliverable !== undefined) throw undeliverable
-    checkMounts(project, wiring.airflow, hub.run.path, keys ?? hub.config.path)
+    checkMounts(project, wiring.airflow, hub.run.path, hub.config.path)
     const unwired = processesOf(project, survey.stores).find(({ readsHub }) => !readsHub)
     if (project.hasContainers && role.login === undefined && unwired !== undefined)
       throw new NotEditable(
@@ -146,7 +126,6 @@ export async function connect(
   const withWriter = wireWriter(project, survey, hub)
   const writesEnvFiles =
     deployment.kind === 'compose' && hub.hub.airflow.compose === true && hub.served?.host === undefined
-  const { kwargs } = airflowCredentialFiles(hub, role)
   // Evaluated lazily, because the env files are not final yet.
   const start = (): string[] => {
     if (isRun) return startOnHost(project, survey, commandLine('run', hub.environment))
@@ -157,21 +136,20 @@ export async function connect(
   const cd = deployment.home === '.' || deployment.kind === 'cfg' ? [] : [`cd ${shellQuote(deployment.home)}`]
   // `plenum run` starts the embedded server itself.
   const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
-  const isInUse = keys !== undefined && existsSync(kwargs)
-  // If the `compose` environment is already in use, its values are newer than those in the embedded store. To avoid
-  // overwriting them, copy only the entries that this run changed.
-  const fill = (line: string, changed: readonly string[]): string[] => {
-    if (!isInUse || !line.startsWith('plenum promote')) return [line]
-    return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
-  }
-  const next = (changed: readonly string[]): string[] => [
-    ...cd,
-    ...vault.flatMap((line) => fill(line, changed)),
-    ...start(),
-  ]
+  const next = (): string[] => [...cd, ...vault, ...start()]
   const declare = (text: string): string => withWriter(way.declare(text))
   const hasPlenumBackend = deployment.kind !== 'cfg' && wantsPlenumBackend(hub.hub.airflow)
-  return { ...way, declare, isInUse, writesEnvFiles, hasPlenumBackend, environment: hub.environment, next }
+  return { declare, writesEnvFiles, hasPlenumBackend, next }
+}
+
+const CANNOT_WAIT =
+  'before 2.6.2, Airflow cannot wait for Vault. If Docker restarts it after a reboot, tasks may get old database rows or defaults until Vault is back. Upgrade Airflow, or remove its restart policy'
+
+/** Adopt does not edit airflow.cfg, so its settings must already be this environment's. @throws {NotEditable} */
+function requireOwnConfig({ draft, deployment }: Project, { environment }: OpenHub): void {
+  const [cfg = ''] = deployment.files
+  const named = roleFoldersIn([draft.read(cfg)]).find((one) => one.environment !== environment)
+  if (named !== undefined) throw new NotEditable(`${cfg} has the settings of environment ${named.environment}`)
 }
 
 function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {
@@ -222,25 +200,22 @@ function requireNoPassedBackend(project: Project): void {
   }
 }
 
-type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'> &
-  Pick<AirflowSettings, 'pythonPath'>
+type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile'> & Pick<AirflowSettings, 'pythonPath'>
+
+const NO_READER: ReaderWiring = { settings: new Map(), mounts: [], envFile: undefined }
 
 function readerOf(project: Project, { hub, endpoint }: VaultRoute, role: HubRole): ReaderWiring {
   // Warnings about the settings are ignored here, because `plenum up` prints them.
   const named = ({ settings }: AirflowSettings): Map<string, string> =>
     new Map(settings.map((one) => [environmentName(one), one.value]))
-  const none = { mounts: [], envFile: undefined, host: undefined }
-  if (!project.hasContainers)
-    return { ...none, settings: portable(project, hub, role, named(airflowSettings(hub, role, endpoint))) }
-  const isEmbedded = hub.target.kind === 'embedded'
-  if (!isEmbedded && isLoopback(endpoint.airflowAddress ?? endpoint.address))
+  if (isLoopback(endpoint.airflowAddress ?? endpoint.address))
     throw new NotEditable('containers cannot reach a Vault on a loopback address; set airflow_address in plenum.yaml')
   // With Kubernetes or JWT auth, the settings refer to a token file on this machine. Mount that file at the same path
   // in the containers.
   if (role.login !== undefined) {
     const { settings, mounts } = composeService(hub, role, endpoint)
     return {
-      ...none,
+      envFile: undefined,
       settings: named(settings),
       pythonPath: settings.pythonPath,
       mounts: mounts.map(escaped).map((one) => ({ source: one, target: one })),
@@ -255,7 +230,6 @@ function readerOf(project: Project, { hub, endpoint }: VaultRoute, role: HubRole
     pythonPath: MOUNTED.target,
     mounts: [{ source, target: MOUNTED.target }],
     envFile: isOld ? `${source}/${MOUNTED.envFile}` : undefined,
-    host: isEmbedded ? CONTAINER_HOST_NAME : undefined,
   }
 }
 
@@ -264,34 +238,6 @@ const escaped = (path: string): string => path.replaceAll('$', '$$$$')
 function pathInCompose(project: Project, file: string): string {
   const path = relative(project.at(project.deployment.home), file)
   return escaped(path.startsWith('../') ? path : `./${path}`)
-}
-
-/** Checks whether a value, a setting or code uses the name under which containers reached the embedded server. */
-function needsHost(project: Project, { stores, code }: Survey): boolean {
-  return [
-    ...[...stores.vault.values(), ...stores.database.values()].map((data) => JSON.stringify(data.reveal())),
-    ...code.map(({ text }) => text),
-    ...project.settings.map((path) => project.draft.read(path).replaceAll(/\S+ ?["']?host-gateway/g, '')),
-  ].some((text) => text.includes(CONTAINER_HOST_NAME))
-}
-
-/**
- * Makes a committed airflow.cfg work in every clone. The path of the credentials is written relative to airflow.cfg,
- * and Airflow's environment variables supply the location of airflow.cfg itself.
- */
-function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<string, string>): Map<string, string> {
-  const {
-    kind,
-    files: [cfg = ''],
-  } = project.deployment
-  const isShared =
-    kind === 'cfg' &&
-    mayBeTracked(project.at(cfg), project.env.all()) &&
-    !/^dags_folder *= *\//m.test(project.draft.read(cfg))
-  if (!isShared || airflowCredentialsDir(hub) !== undefined || !settings.has(`${KWARGS}_CMD`)) return settings
-  const file = relative(project.at(posix.dirname(cfg)), airflowCredentialFiles(hub, role).kwargs)
-  const script = `cat "$(dirname "\${AIRFLOW_CONFIG:-\${AIRFLOW_HOME:-$HOME/airflow}/airflow.cfg}")/${file}"`
-  return settings.set(`${KWARGS}_CMD`, `sh -c ${shellQuote(script)}`)
 }
 
 /** Checks whether anything other than Airflow's secrets backend needs this dev server. */
@@ -316,7 +262,7 @@ function checkMounts(project: Project, wired: readonly string[], runFolder: stri
     .find(({ name, mounts }) => !wired.includes(name) && mounts.some(({ target }) => target === MOUNTED.target))
   if (heir !== undefined)
     throw new NotEditable(
-      `the service ${heir.name} is not one of Airflow's, but would have its Vault credentials through \`extends\` or an earlier adoption`,
+      `the service ${heir.name} is not one of Airflow's, but would have its Vault credentials, for example through \`extends\``,
     )
   const exposing = services.flatMap(({ mounts }) => mounts).find(({ source }) => isInside(source, keys))
   if (exposing !== undefined)

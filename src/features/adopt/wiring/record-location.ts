@@ -25,13 +25,12 @@ export interface LocationOptions extends Pick<ChartOptions, 'release' | 'namespa
  */
 export function draftLocation(
   project: Project,
-  hub: OpenHub,
-  { environment, wasWired }: { readonly environment: string; readonly wasWired: boolean },
+  open: OpenHub,
+  wasWired: boolean,
   { release, namespace, kubeContext: context, trust }: LocationOptions,
 ): ConsentRequest | undefined {
   const { draft, deployment } = project
-  const target = hub.hub.environments.get(environment) ?? { kind: 'embedded' }
-  const open = { ...hub, environment, target }
+  const { environment, target } = open
   const declared = target.airflowLocation
   const recorded = deployment.kind === 'helm' ? declared?.kubernetes : undefined
   const detected = withNamedServices(project, locationOfDeployment(deployment, { release, namespace, context }))

@@ -95,10 +95,7 @@ async function remove(
   { observer, signal }: OperationOptions,
   check: Check | undefined,
 ): Promise<RowsOutcome> {
-  const { hub, connection } = place
-  const { environment } = connection ?? hub
-  if (environment !== hub.environment)
-    throw rowsNeeded(`Airflow reads the environment ${environment}`, `run ${plenum('adopt --vault service')} first`)
+  const { hub } = place
   // A server that ends with this command would leave Airflow with neither Vault nor the rows.
   if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) === undefined)
     throw rowsNeeded(

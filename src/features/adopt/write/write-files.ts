@@ -68,7 +68,7 @@ export async function writeAdoption(
     ignored.write(edits.filter(isIgnoreFile))
     await fillVault()
     await saveUndoRecords(planned, stages, ids, options)
-    planned.connection?.write()
+    planned.connection?.write?.()
     journal.write([...hubFiles, ...wiring])
     await check('wired')
     journal.write(removals)

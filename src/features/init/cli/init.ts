@@ -13,7 +13,7 @@ import { confirmed } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type AttachOptions, attachStore } from '../attach-store.ts'
 import { createHub, draftHub, type HubDraft, type InitOptions } from '../create.ts'
-import { addService, type ServiceOptions, wantsService } from './service.ts'
+import { addService, requireServiceFits, type ServiceOptions } from './service.ts'
 import type { FoundVersion } from '../template.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { mayShareStore } from '../../../terminal/share-store.ts'
@@ -37,14 +37,14 @@ export async function init(options: Options, screen: Screen): Promise<number> {
   const file = join(folder, HUB_FILE)
   if (existsSync(`${folder}/`) && lstatSync(file, { throwIfNoEntry: false }) !== undefined)
     return initExisting({ folder, file }, options, screen)
-  const drafted = await interruptible((signal) => draftHub({ folder, file }, { ...options, signal }))
-  if (!(await isWanted(drafted, options, screen))) {
+  const draft = await interruptible((signal) => draftHub({ folder, file }, { ...options, signal }))
+  if (!(await isWanted(draft, options, screen))) {
     screen.say('nothing was created')
     return 1
   }
-  const hasService = await wantsService(drafted, options, screen)
+  const hasService = draft.store === undefined
   if (hasService && options.dryRun !== true) requireUnix('the Vault service')
-  const draft = hasService ? { ...drafted, store: undefined } : drafted
+  if (hasService) await requireServiceFits(draft, options)
   const { files, earlierStore } = createHub(draft, options)
   const { name, project, versions, existing, outerHub } = draft
   if (options.dryRun === true) {
@@ -74,8 +74,6 @@ export async function init(options: Options, screen: Screen): Promise<number> {
 }
 
 async function initExisting(found: FoundHub, options: Options, screen: Screen): Promise<number> {
-  if (options.vault === 'service')
-    screen.say(`to move an existing hub to the service, run ${plenum('adopt --vault service')}`)
   const attached = await attachStore(found, {
     ...options,
     observer: screen,
@@ -107,7 +105,11 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
  * project.
  * @throws {CommandError} if confirmation is needed and there is no terminal
  */
-async function isWanted({ outerHub, existing }: HubDraft, { yes, dryRun }: Options, screen: Screen): Promise<boolean> {
+async function isWanted(
+  { outerHub, existing, store }: HubDraft,
+  { yes, dryRun }: Options,
+  screen: Screen,
+): Promise<boolean> {
   if (yes === true || (outerHub === undefined && existing !== 'configured')) return true
   const [problem, advice] =
     outerHub === undefined
@@ -126,7 +128,8 @@ async function isWanted({ outerHub, existing }: HubDraft, { yes, dryRun }: Optio
       status: 2,
     })
   screen.sayAlways(`${problem}\n${advice}`)
-  return confirmed('Create an empty hub here anyway?', screen.io)
+  const service = store === undefined ? ', and add Vault to the compose file' : ''
+  return confirmed(`Create an empty hub here anyway${service}?`, screen.io)
 }
 
 function versionRow(name: string, { version, source }: FoundVersion): string[] {

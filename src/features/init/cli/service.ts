@@ -1,34 +1,27 @@
-/** Offers the Vault service for a new hub, and adds it with the wiring step of `plenum adopt`. */
-import { CommandError, usageError } from '../../../base/findings/failure.ts'
+/** Adds the Vault service to a new hub's compose file, with the wiring step of `plenum adopt`. */
+import { plenum } from '../../../base/findings/command-line.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { processEnvOf } from '../../../core/runtime/process-env.ts'
-import { whyNoService } from '../../../core/runtime/service/docker.ts'
+import { requireDocker } from '../../../core/runtime/service/docker.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { showSummary } from '../../adopt/cli/index.ts'
-import { adopt, type Adoption, type AdoptOptions, serviceRefused } from '../../adopt/index.ts'
+import { adopt, type Adoption, type AdoptOptions } from '../../adopt/index.ts'
 import type { HubDraft } from '../create.ts'
 
-export type ServiceOptions = GlobalOptions & Pick<AdoptOptions, 'vault' | 'yes' | 'dryRun'>
+export type ServiceOptions = GlobalOptions & Pick<AdoptOptions, 'yes' | 'dryRun'>
 
-/** Changes no file. @throws {CommandError} if the user wants the service and the project cannot have it */
-export async function wantsService(draft: HubDraft, options: ServiceOptions, screen: Screen): Promise<boolean> {
-  const { vault, yes = false, dryRun = false } = options
-  const hasContainers = draft.location !== undefined && 'compose' in draft.location
-  const whyNot = (pull: boolean) =>
-    interruptible((signal) => whyNoService(processEnvOf(options), { folder: draft.folder, pull, signal }))
-  if (vault === 'embedded') return false
-  if (vault === undefined) {
-    if (!hasContainers || !screen.interactive || yes || dryRun || (await whyNot(false)) !== undefined) return false
-    if (!(await askYesNo('Add Vault to the compose file, so that it starts with Airflow?', false, screen.io)))
-      return false
-  }
-  if (!hasContainers) throw usageError('--vault service requires one Docker Compose or Astro project', 'omit --vault')
-  const why = (await whyNot(!dryRun)) ?? (await wire(draft, options, { dryRun: true })).left[0]?.text
-  if (why !== undefined) throw serviceRefused(why)
-  return true
+/** Changes no file. @throws {CommandError} if the project cannot have the service */
+export async function requireServiceFits(draft: HubDraft, options: ServiceOptions): Promise<void> {
+  const pull = options.dryRun !== true
+  await interruptible((signal) => requireDocker(processEnvOf(options), { folder: draft.folder, pull, signal }))
+  const [obstacle] = (await wire(draft, options, { dryRun: true })).left
+  if (obstacle !== undefined)
+    throw new CommandError('service-unavailable', `cannot add the Vault service: ${obstacle.text}`, {
+      hint: `nothing was changed; ${plenum('adopt')} shows the steps for this project`,
+    })
 }
 
 /** Returns the commands that start Airflow. @throws {CommandError} */
@@ -49,7 +42,6 @@ function wire(
       consent,
       signal,
       environment: 'dev',
-      vault: 'service',
       skip: ['secrets', 'database', 'code', 'proof'],
       allowDirty: true,
       observer: silent,

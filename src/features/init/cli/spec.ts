@@ -6,14 +6,10 @@ export const INIT_COMMAND = defineCommand({
   name: 'init',
   summary: 'Create a new hub in this folder',
   description:
-    "Creates plenum.yaml with the detected Airflow and provider versions, and makes git and Docker ignore .plenum. Never overwrites a file. For a project that already has connections or variables, use `plenum adopt`. In a moved or re-cloned project, asks whether to use the embedded server's existing data.",
+    "Creates plenum.yaml with the detected Airflow and provider versions, and makes git and Docker ignore .plenum. In a Compose or Astro project, also adds the Vault service and connects Airflow to it. For a project that already has connections or variables, use `plenum adopt`. In a moved or re-cloned project, asks whether to use the embedded server's existing data.",
   options: {
     '--name <name>': 'name of the hub (default: based on the folder name)',
     '--project <name>': 'name of the first project (default: main)',
-    '--vault <kind>': {
-      help: '`service` adds Vault to a compose or Astro project (default: ask in a terminal, otherwise `embedded`)',
-      choices: ['service', 'embedded'],
-    },
     '--new-store': "start with an empty store if the embedded server's data is missing",
     '-y, --yes': 'create the hub even in an existing Airflow project or inside another hub',
     ...DRY_RUN,

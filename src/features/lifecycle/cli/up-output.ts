@@ -45,18 +45,13 @@ export function block(label: string, [first = '', ...rest]: readonly string[]): 
   return table(rows, { minWidths: [LABEL_WIDTH], colored: true }).map((line) => `${MARGIN}${line}`)
 }
 
-function vaultLines({ vault: { kind, address, containers, data }, service }: UpReport): string[] {
+function vaultLines({ vault: { kind, address, data }, service }: UpReport): string[] {
   if (service !== undefined)
     return block('vault', [
       `OpenBao service at ${address}, ${service.running ? 'unsealed' : 'not running'}; data in ${data}`,
     ])
   const where = kind === 'embedded' ? `embedded at ${address}, unsealed` : address
-  return block('vault', [
-    data === undefined ? where : `${where}; data in ${data}`,
-    ...(containers === undefined
-      ? []
-      : [`containers can reach it at ${containers}: see ${plenum('airflow config compose')}`]),
-  ])
+  return block('vault', [data === undefined ? where : `${where}; data in ${data}`])
 }
 
 function dockerLines({ service, compose, environment }: UpReport): string[] {

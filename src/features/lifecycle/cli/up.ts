@@ -55,6 +55,7 @@ import { COMPARISON } from '../../../core/switch-over/require-same.ts'
 import { fill } from './fill.ts'
 import { type FilledClone, requireCloneUnchanged, warnOfUnwiredServices } from '../../adopt/index.ts'
 import { commandLine, plenum } from '../../../base/findings/command-line.ts'
+import { requireCurrentWiring } from '../../../core/runtime/old-wiring.ts'
 
 type Filled = UpFlags & {
   readonly clone?: FilledClone | undefined
@@ -70,6 +71,7 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
     if (served?.host?.environment === options.environment) return upJoined(options, screen)
   }
   const opened = openHub(options, screen, 'by-project')
+  requireCurrentWiring(opened)
   let hub = chooseServed(opened, options.switch === true)
   // Resolve the value references in plenum.yaml (`env`, `file` and so on) first, so that a broken one fails before the
   // server starts.
@@ -229,7 +231,7 @@ async function upHere(
   try {
     const start = (at: number) => bringUpHere(hub, at, { overwrite, atOnce, observer, signal: interruption.signal })
     started = await (port === 0 ? atAnyPort(await portFor(hub, 0), start) : start(port))
-    const report = await withContainers(hub, started.report, { observer, signal: interruption.signal })
+    const { report } = started
     printUpReport(await enterMissing(hub, report, options, screen), options, screen)
     await ready(report)
     screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)

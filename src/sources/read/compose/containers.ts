@@ -3,7 +3,6 @@ import { resolve } from 'node:path'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { TextFile } from '../text-files.ts'
 import { dockerSettings } from './dockerfile.ts'
-import { GATE_SERVICE } from './gate-name.ts'
 import type { ComposeOptions } from './index.ts'
 import type { Build, Mount, PublishedPort } from './service.ts'
 import { mergedServices } from './services.ts'
@@ -53,11 +52,11 @@ const RUNS_NO_DAGS =
   /\b(?:webserver|api-?server|flower|init|cli|version|migrat\w+|upgrade|users? create|pytest|jupyter|streamlit)\b|^python\d? /
 
 /**
- * Returns a container for each service except Plenum's gate. `files` are the compose files in `-f` order. Problems in
- * the files are ignored here, because `readCompose` reports them.
+ * Returns a container for each service. `files` are the compose files in `-f` order. Problems in the files are
+ * ignored here, because `readCompose` reports them.
  */
 export function readContainers(files: readonly TextFile[], options: ComposeOptions): readonly Container[] {
-  const own = mergedServices(files, options).filter(({ name }) => name !== GATE_SERVICE)
+  const own = mergedServices(files, options)
   const containers = own.map(({ name, service, settings, build, dockerfile, command, airflow }): Container => {
     const { image, mounts, ports, networks, networkMode } = service
     const built = dockerfile === undefined ? [] : (dockerSettings(dockerfile).groups.at(-1)?.settings ?? [])

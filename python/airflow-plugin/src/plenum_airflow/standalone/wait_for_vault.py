@@ -6,8 +6,8 @@ Invariant: it never gives up with an exit status. Airflow ignores a failed comma
 kwargs, and with VAULT_TOKEN set, lookups then go on to the database. The program prints an invalid `auth_type`
 instead, which makes the backend raise an error that quotes it.
 
-Its logins cannot lock the role, because AppRole lockout is off on the embedded server and the Vault service. For
-any other Vault, the order has no audit mark, and the program only reads the file.
+Its logins cannot lock the role, because AppRole lockout is off on the Vault service. For any other Vault, the
+order has no audit mark, and the program only reads the file.
 """
 
 from __future__ import annotations
@@ -53,8 +53,6 @@ def log_in(kwargs: dict[str, Any], audit_mark: str) -> None:
         raise NotReady(f"{vault} has an invalid certificate") from None
     except (OSError, ValueError, http.client.HTTPException) as error:
         cause = "unknown host" if isinstance(error, socket.gaierror) else type(error).__name__
-        if isinstance(error, socket.gaierror) and url.hostname == "host.docker.internal":
-            cause += f': add "{url.hostname}:host-gateway" to extra_hosts'
         raise NotReady(f"{vault} is unreachable ({cause})") from None
     if response.status in (400, 401, 403):
         raise Rejected(f"{vault} rejected Airflow's login")
@@ -135,12 +133,7 @@ def kwargs_for_airflow(path: str, order: dict[str, str]) -> str:
 
 def main(order: dict[str, str]) -> None:
     path = sys.argv[-1]
-    if sys.argv[1] == "--check":
-        try:
-            wait(path, order, lambda _, seconds: seconds < SHORT_WAIT)
-        except NotReady as error:
-            sys.exit(f"plenum: {error}. If the server is running, check the firewall, and listen in plenum.yaml")
-    elif os.environ.get("PLENUM_NO_WAIT") == "1" or (os.environ.get("PLENUM_HAS_BACKEND") and os.path.isfile(path)):
+    if os.environ.get("PLENUM_NO_WAIT") == "1" or (os.environ.get("PLENUM_HAS_BACKEND") and os.path.isfile(path)):
         sys.stdout.write(read(path))
     else:
         sys.stdout.write(kwargs_for_airflow(path, order))

@@ -130,13 +130,13 @@ export function unusedValues({ entry, data }: Held, all: readonly Wanted[], supp
 function whole(entry: Wanted, all: readonly Wanted[], { where, get }: Variables): GivenValue | undefined {
   const { kind, id } = entry
   if (kind === 'secret') return undefined
-  // Earlier releases turned API_TOKEN into the variable `api_token`. A variable named `user` must not get the shell's USER.
-  const former = kind === 'variable' && isSecretName(id.toUpperCase()) ? [id.toUpperCase()] : []
+  // API_TOKEN may supply `api_token`, but a variable named `user` must not get the shell's USER.
+  const plain = kind === 'variable' && isSecretName(id.toUpperCase()) ? [id.toUpperCase()] : []
   const own = airflowName(entry)
   const listed = kind === 'variable' ? (entry.envVars ?? []).map((one) => one.name) : []
   // `namesToSet` may compare all entries, and this runs for each entry at every `plenum up`.
   const spellings = get(portable(own)) === undefined ? [] : namesToSet(entry, all)
-  const name = [own, ...spellings, ...former, ...listed].find((one) => get(one) !== undefined)
+  const name = [own, ...spellings, ...plain, ...listed].find((one) => get(one) !== undefined)
   const value = name === undefined ? undefined : get(name)
   if (name === undefined || value === undefined) return undefined
   const from = `${name} in ${where}`
@@ -147,7 +147,7 @@ function whole(entry: Wanted, all: readonly Wanted[], { where, get }: Variables)
   return { entry: imported(entry, read.found.data), from }
 }
 
-/** Builds a service secret, or a connection that an earlier release made of variables such as PG_HOST and PG_PASSWORD. */
+/** Builds a service secret, or a generic connection from variables such as PG_HOST and PG_PASSWORD. */
 function fromFields(entry: Wanted, sources: readonly Variables[]): GivenValue | undefined {
   const { kind, id, shape } = entry
   if (shape === undefined || shape.fields.length === 0) return undefined

@@ -28,7 +28,7 @@ export interface Situation {
   readonly vaultAddress?: string | undefined
   readonly airflowAddress?: string | undefined
   readonly login?: string | undefined
-  /** Whether the user chose a Vault or skipped the wiring, and so may mean to leave Airflow's current Vault. */
+  /** Whether the user skipped the wiring, and so may mean to leave Airflow's current Vault. */
   readonly mayMove: boolean
 }
 

@@ -1,6 +1,5 @@
 /** Reads a single compose file. YAML anchors are resolved, but other compose files are not merged in. */
 import { posix } from 'node:path'
-import { GATE_SERVICE } from '../../../../sources/read/compose/gate-name.ts'
 import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { FileFacts, RequiredPath, Setting } from '../facts.ts'
 import { expandKnownVariables } from '../values.ts'
@@ -14,7 +13,6 @@ import { isPlenumEnvFile } from '../../../../sources/read/file-kind.ts'
 export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into: FileFacts): void {
   const filled = ({ text }: Tree): string => expandKnownVariables(text, known)
   for (const [name, service] of tree.get('services').entries) {
-    if (name === GATE_SERVICE) continue
     const environment = pairsOf(service.get('environment')).map(
       (pair): Setting => ({ ...pair, source: 'compose', service: name, isFilledIn: true }),
     )

@@ -2,9 +2,7 @@
  * Opens the OpenBao service that earlier releases added as the `compose` environment. Its keys are in the user's
  * configuration folder, and its data is in a named volume. The compose file may no longer define it.
  */
-import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { isInside } from '../../../base/system/programs.ts'
@@ -15,25 +13,24 @@ import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { composeProjects } from '../../../core/runtime/service/compose.ts'
 import { composeContainers } from '../../../core/runtime/service/containers.ts'
 import { askDocker, dockerOf } from '../../../core/runtime/service/docker.ts'
+import { hasOldKeys, oldKeysFolder } from '../../../core/runtime/service/earlier-store.ts'
 import { OPENBAO_IMAGE } from '../../../vault/server-hcl.ts'
 import { health, loginUser, noToken, staticToken, type VaultClient, VaultError } from '../../../vault/index.ts'
 import { withClient } from '../../../vault/with-client.ts'
-import type { Project } from '../project/project.ts'
+import type { Project } from '../../adopt/index.ts'
 
 /** A temporary container ends after this long, even if the command is killed. */
 const LIFETIME_S = 600
 const START_MS = 90_000
 
-/** Returns the folder with the service's keys. `recorded` is the folder that `.env` names. */
-export function oldKeysFolder({ hub, config }: OpenHub, recorded: string): string {
-  const clusters = join(config.path, 'clusters')
-  const name = `${hub.name}-${createHash('sha256').update(hub.folder).digest('hex').slice(0, 8)}`
-  return recorded !== '' && isInside(clusters, recorded) ? recorded : join(clusters, name)
-}
+/** The `.env` variable with the folder of the service's keys. */
+export const KEYS_VARIABLE = 'PLENUM_VAULT_FOLDER'
 
+/** Returns the folder with the service's keys. `recorded` is the value of `KEYS_VARIABLE`. */
 export function findOldKeys(hub: OpenHub, recorded: string): string | undefined {
-  const folder = oldKeysFolder(hub, recorded)
-  return existsSync(join(folder, 'cluster.json')) ? folder : undefined
+  const usual = oldKeysFolder(hub)
+  const folder = recorded !== '' && isInside(dirname(usual), recorded) ? recorded : usual
+  return hasOldKeys(folder) ? folder : undefined
 }
 
 export interface OldService {

@@ -4,12 +4,12 @@
  * Invariant: every version keeps its number, because marks, rotation records and revocations refer to versions by
  * number. A version that cannot be read becomes a destroyed version, so a deleted entry stays deleted.
  */
-import { sensitive } from '../../base/sensitive/index.ts'
-import { originOf, withoutRecords } from '../../hub/formats/change-records.ts'
-import { HISTORY_OPEN } from '../../hub/formats/marks.ts'
-import { isSameData, type KvMount, type KvState, type KvVersion, type SecretData } from '../../vault/kv-mount.ts'
-import { changedFields } from './changed-fields.ts'
-import { remove, saveRecords, writeMarks, writeVersion } from './versions.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { originOf, withoutRecords } from '../../../hub/formats/change-records.ts'
+import { HISTORY_OPEN } from '../../../hub/formats/marks.ts'
+import { isSameData, type KvMount, type KvState, type KvVersion, type SecretData } from '../../../vault/kv-mount.ts'
+import { changedFields } from '../../../core/store/changed-fields.ts'
+import { remove, saveRecords, writeMarks, writeVersion } from '../../../core/store/versions.ts'
 
 export interface Original extends KvState {
   /** The readable versions, by number. */
