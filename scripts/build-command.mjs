@@ -16,7 +16,7 @@ const folder = join(dist, 'cli')
  * The packages that most commands load, and the prompts. They are bundled with their dependencies.
  * All other packages are loaded from `node_modules`.
  */
-const BUNDLED = /^(?:commander|picocolors|undici|yaml|zod|quick-lru|@bomb\.sh|@clack)(?:\/|$)/
+const BUNDLED = /^(?:commander|undici|yaml|zod|@bomb\.sh|@clack)(?:\/|$)/
 const isExternal = (name, importer = '') =>
   isBuiltin(name) || (importer.startsWith(dist) && !name.startsWith('.') && !isAbsolute(name) && !BUNDLED.test(name))
 

@@ -52,19 +52,17 @@ const TABLE = parseTable({
   'base/text': 'base/findings base/json base/sensitive node:fs',
   airflow: 'node:crypto',
   'airflow/db':
-    'airflow base/system node:crypto node:fs node:os node:path node:sqlite node:stream node:timers/promises node:tls node:url mysql2 pg',
+    'airflow node:crypto node:fs node:os node:path node:sqlite node:stream node:timers/promises node:tls node:url mysql2 pg',
   'airflow/detect': 'airflow',
   vault:
     'node:crypto node:events node:fs node:fs/promises node:net node:os node:path node:timers/promises node:tls undici',
   server: 'server/*',
-  'server/audit': 'base/system node:dgram node:fs node:fs/promises node:net node:path node:timers/promises quick-lru',
+  'server/audit': 'base/system node:dgram node:fs node:fs/promises node:net node:path node:timers/promises lru-cache',
   'server/auth': 'server/token node:crypto lru-cache',
-  // lru-cache can limit a cache by the size of its entries. quick-lru only counts them, and is cheaper where most
-  // entries are used once, such as encrypted names.
-  'server/barrier': 'node:crypto quick-lru',
+  'server/barrier': 'node:crypto lru-cache',
   'server/config': 'server/hcl server/http server/logical node:net',
   'server/core': 'server/* node:crypto node:os node:path',
-  'server/engines': 'lru-cache quick-lru',
+  'server/engines': 'lru-cache',
   'server/engines/system': 'server/policy server/quota server/seal server/token',
   'server/hcl': '',
   'server/http':
@@ -81,7 +79,8 @@ const TABLE = parseTable({
   'sources/clean-up': 'airflow airflow/db hub sources/dags sources/read vault yaml',
   'sources/dags':
     'airflow/detect base/system node:crypto node:events node:fs node:module node:os node:path node:worker_threads lru-cache web-tree-sitter yaml',
-  'sources/read': 'airflow airflow/detect hub sources/dags sources/read/airflow-db sources/read/vault node:path yaml',
+  'sources/read':
+    'airflow airflow/detect hub sources/dags sources/read/airflow-db sources/read/vault node:path jsonc-parser yaml',
   'sources/read/airflow-db': 'airflow airflow/db sources/read',
   'sources/read/vault': 'airflow hub sources/read vault',
   'core/access': 'hub server/policy',
@@ -200,7 +199,7 @@ function defaultsOf(part) {
   return kind === 'cli' ? [...operation, 'terminal', ...TERMINAL_PACKAGES] : operation
 }
 
-const TERMINAL_PACKAGES = ['commander', '@clack/prompts', 'picocolors']
+const TERMINAL_PACKAGES = ['commander', '@clack/prompts']
 /**
  * Server parts that may not import the server's shared contracts by default, because they are layered below or in front
  * of them.

@@ -3,7 +3,7 @@
  * in Airflow's `connection` table. For example, `extra` is a JSON string, so the numbers in it keep all their digits.
  * Pure.
  */
-import { exactJsonText, type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Json, parseExactJson, type Sensitive, sensitive, withPlainNumbers } from '../base/sensitive/index.ts'
 import { isFalsy, isJsonObject, type JsonObject, parseJsonText, pythonInt, pythonStrip } from './connection.ts'
 import { numbersSurvive } from './exact-numbers.ts'
 import { type ProviderGeneration, readStoredConnection } from './reading.ts'
@@ -30,7 +30,7 @@ export function exportedConnection(
   stored: Sensitive<JsonObject>,
   generation: ProviderGeneration,
 ): Sensitive<ExportedConnection> | string {
-  const plain = stored.map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
+  const plain = stored.map((clear) => withPlainNumbers(clear) as JsonObject)
   const reading = readStoredConnection(connId, plain, generation)
   if (reading.kind !== 'connection') return `Airflow cannot read it: ${reading.kind === 'lost' ? reading.reason : ''}`
   const { connType, description, host, login, password, schema, port, extra } = reading.connection
@@ -65,5 +65,5 @@ function exactExtra(record: JsonObject): string | undefined {
 }
 
 function textOf(extra: Json | undefined): string | undefined {
-  return extra === undefined || typeof extra === 'string' ? extra : exactJsonText(extra)
+  return extra === undefined || typeof extra === 'string' ? extra : JSON.stringify(extra)
 }

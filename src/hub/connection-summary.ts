@@ -12,7 +12,7 @@ import { isSecretHost } from '../airflow/detect/hosts.ts'
 import { looksRandom } from '../airflow/detect/randomness.ts'
 import { readStoredConnection } from '../airflow/reading.ts'
 import { parseRecord } from '../base/json/record.ts'
-import { exactJsonText, type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Json, type Sensitive, sensitive, withPlainNumbers } from '../base/sensitive/index.ts'
 import { CHANGE_PREFIX, type CustomMetadata } from './formats/marks.ts'
 import { parsePort } from './port.ts'
 
@@ -42,7 +42,7 @@ interface Written {
  * URI that Airflow cannot parse, because any part of it may be the password.
  */
 export function summarize(data: Sensitive<JsonObject>, before: ConnectionSummary = {}): ConnectionSummary | undefined {
-  const record = JSON.parse(exactJsonText(data.reveal())) as JsonObject
+  const record = withPlainNumbers(data.reveal()) as JsonObject
   const uris = [record['conn_uri'], record['uri']].filter((one) => one !== undefined)
   const uri = uris.find((one) => !isFalsy(one))
   if (uri !== undefined) return typeof uri === 'string' ? summarizeUri(uri.trim()) : undefined

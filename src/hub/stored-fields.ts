@@ -1,6 +1,6 @@
 /** Extracts an entry's fields by dotted name, regardless of the form in which Vault stores the entry. */
 import { isJsonObject, type JsonObject, parseJsonText } from '../airflow/index.ts'
-import { exactJsonText, type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Json, parseExactJson, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readUri } from './connection-uri.ts'
 import { assembleData, flattenData } from './entry-data.ts'
 import type { DeclaredEntry } from './hub.ts'
@@ -30,5 +30,5 @@ export function objectIn(text: string): JsonObject | undefined {
 }
 
 export function textOf(value: Sensitive<Json>): Sensitive<string> {
-  return value.map((clear) => (typeof clear === 'string' ? clear : exactJsonText(clear)))
+  return value.map((clear) => (typeof clear === 'string' ? clear : JSON.stringify(clear)))
 }

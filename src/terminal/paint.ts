@@ -4,7 +4,7 @@
  * other escape codes.
  */
 import { randomInt } from 'node:crypto'
-import colors from 'picocolors'
+import { styleText } from 'node:util'
 import { printable } from '../base/text/printable.ts'
 import type { Paint } from '../core/plan/index.ts'
 
@@ -17,15 +17,18 @@ const KEY = String(randomInt(10 ** 13, 10 ** 14))
 const ESCAPED_OWN_START = `${printable(START)}${KEY}`
 
 export function paintFor(on: boolean): Paint {
-  const { green, red, yellow, dim, bold } = colors.createColors(on)
-  return { good: keyed(green), bad: keyed(red), warn: keyed(yellow), dim: keyed(dim), bold: keyed(bold) }
+  const keyed = (style: Style) => (on ? keyedStyle(style) : String)
+  return { good: keyed('green'), bad: keyed('red'), warn: keyed('yellow'), dim: keyed('dim'), bold: keyed('bold') }
 }
 
-function keyed(color: (text: string) => string): (text: string) => string {
-  const [open = '', close = ''] = color(' ').replaceAll(START, `${START}${KEY}`).split(' ')
+type Style = Parameters<typeof styleText>[0]
+
+function keyedStyle(style: Style): (text: string) => string {
+  const styled = styleText(style, ' ', { validateStream: false })
+  const [open = '', close = ''] = styled.replaceAll(START, `${START}${KEY}`).split(' ')
   // Restart this colour after each coloured span inside the text. The code that ends the inner colour also ends the
   // outer one.
-  return open === '' ? String : (text) => `${open}${text.replaceAll(close, `${close}${open}`)}${close}`
+  return (text) => `${open}${text.replaceAll(close, `${close}${open}`)}${close}`
 }
 
 export function forTerminal(text: string): string {

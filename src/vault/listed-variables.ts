@@ -1,6 +1,6 @@
 /** The environment variables that a credential folder lists, and how to find their values in Vault's data. Pure. */
 import { parseRecord } from '../base/json/record.ts'
-import { exactJsonText, type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 
 export interface ListedVariable {
   readonly name: string
@@ -26,5 +26,5 @@ export function textAtKeys(data: Sensitive<Json>, keys: readonly string[]): Sens
     const has = typeof record === 'object' && record !== null && !Array.isArray(record) && Object.hasOwn(record, key)
     value = has ? (record as Record<string, unknown>)[key] : null
   }
-  return value === null ? undefined : sensitive(typeof value === 'string' ? value : exactJsonText(value as Json))
+  return value === null ? undefined : sensitive(typeof value === 'string' ? value : JSON.stringify(value as Json))
 }

@@ -1,5 +1,5 @@
 /** Encodes a request for the client, and collects the secret values that must be redacted from errors. */
-import { exactJsonText, type Json, redactor, Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Json, redactor, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultCall, VaultMethod } from './errors.ts'
 import { namespaceHeader } from './namespace.ts'
@@ -52,7 +52,7 @@ export function prepare(
       ...(json === undefined ? {} : { 'content-type': options.contentType ?? defaultType }),
       ...(options.wrapSeconds === undefined ? {} : { 'x-vault-wrap-ttl': `${options.wrapSeconds}s` }),
     },
-    body: json === undefined ? undefined : exactJsonText(json),
+    body: json === undefined ? undefined : JSON.stringify(json),
     archive,
     secrets: () => (body instanceof Sensitive ? stringsIn(body.reveal()) : []),
     retry: options.retry ?? true,

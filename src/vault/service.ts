@@ -6,7 +6,7 @@
 import { setMaxListeners } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { mapBounded } from '../base/concurrency/index.ts'
-import { exactJsonText, type Sensitive, sensitive } from '../base/sensitive/index.ts'
+import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError, VaultUsageError } from './errors.ts'
 import { inMount, readSecret } from './kv2.ts'
@@ -196,7 +196,7 @@ export async function readServiceFields(
     })
     const others = Object.entries(isOwn ? read.data.reveal() : {})
       .filter(([field]) => !listed.some((one) => one.field === field))
-      .map(([field, value]) => fieldOf(field, sensitive(typeof value === 'string' ? value : exactJsonText(value))))
+      .map(([field, value]) => fieldOf(field, sensitive(typeof value === 'string' ? value : JSON.stringify(value))))
     return [...listed, ...others]
   })
   return fields.flat()

@@ -5,7 +5,7 @@
  * structure to an endpoint that has no side effects. The storage limit (`max_entry_size`) is not tested, because it
  * applies only to real writes.
  */
-import { exactJsonText, type Json } from '../base/sensitive/index.ts'
+import type { Json } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
 import { VaultError } from './errors.ts'
 import type { SecretData } from './kv-mount.ts'
@@ -27,7 +27,7 @@ export async function exceededLimit(
   data: SecretData,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
-  const text = exactJsonText(data.reveal())
+  const text = JSON.stringify(data.reveal())
   if (text.length < MIN_TESTED_LENGTH) return undefined
   const body = { paths: ['sys/health'], filler: fillerFor(JSON.parse(text) as Json) }
   try {

@@ -4,7 +4,7 @@
  * responses.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { exactJsonText, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
+import { parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
 import * as store from '../../src/core/store/index.ts'
 import { readChangeRecord, withoutRecords } from '../../src/hub/formats/change-records.ts'
 import { accessOf, copyMarks, isCopy, grantPolicies } from '../../src/hub/index.ts'
@@ -146,7 +146,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     const plain = `${HUB}/data/${newPath()}`
     await target.request('POST', plain, { body: `{"data":${exact},"options":{"cas":0}}` })
     const [, stored] = /"data":(\{"rate".*?\})/.exec((await target.request('GET', plain)).text)
-    expect(exactJsonText((await kv.readValue(path)).data.reveal())).toBe(stored)
+    expect(JSON.stringify((await kv.readValue(path)).data.reveal())).toBe(stored)
     const patched = await store.writeVersion(kv, await kv.readState(path), { kind: 'patch', data: data('b') })
     await store.writeMarks(kv, patched, ({ a }) => ({ a, c: '2' }))
     expect(await kv.readState(path)).toEqual(await root.readState(path))

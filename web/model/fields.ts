@@ -8,7 +8,13 @@ import { providerOf, readStoredConnection, readStoredVariable } from '../../src/
 import { assembleData } from '../../src/hub/entry-data.ts'
 import { joinFieldPath } from '../../src/hub/field-path.ts'
 import { parsePort, PORT_TEXT } from '../../src/hub/port.ts'
-import { exactJsonText, exactNumberText, type Json, parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
+import {
+  exactNumberText,
+  type Json,
+  parseExactJson,
+  sensitive,
+  withPlainNumbers,
+} from '../../src/base/sensitive/index.ts'
 import type { Entry, Kind } from './entry.ts'
 
 /** Field values by dotted name. In a patch, `null` removes the field. */
@@ -39,7 +45,7 @@ export function dataOf(fields: Iterable<readonly [string, Json]>): JsonObject {
 }
 
 export function editOf(value: Json): NonNullable<Edit> {
-  return typeof value === 'string' ? { text: value, isJson: false } : { text: exactJsonText(value), isJson: true }
+  return typeof value === 'string' ? { text: value, isJson: false } : { text: JSON.stringify(value), isJson: true }
 }
 
 export function readEdit(kind: Kind, name: string, edit: Edit): { value: Json } | { problem: string } {
@@ -61,7 +67,7 @@ export function readEdit(kind: Kind, name: string, edit: Edit): { value: Json } 
 
 export function changesBetween(before: Fields, after: Fields): Changes {
   const differing = [...after].filter(
-    ([name, value]) => !before.has(name) || exactJsonText(before.get(name) ?? null) !== exactJsonText(value),
+    ([name, value]) => !before.has(name) || JSON.stringify(before.get(name) ?? null) !== JSON.stringify(value),
   )
   return new Map([
     ...differing.map(([name]) => [name, before.has(name) ? 'changed' : 'added'] as const),
@@ -90,7 +96,7 @@ export function overlap(a: string, b: string): boolean {
  */
 export function unusableReason({ kind, id, airflow }: Entry, data: JsonObject): string | undefined {
   if (kind === 'secret') return undefined
-  const plain = sensitive(JSON.parse(exactJsonText(data)) as JsonObject)
+  const plain = sensitive(withPlainNumbers(data) as JsonObject)
   const reading =
     kind === 'variable'
       ? readStoredVariable(plain)

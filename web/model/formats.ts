@@ -11,7 +11,7 @@ import {
 import { readConnectionText } from '../../src/hub/connection-text.ts'
 import { assembleData } from '../../src/hub/entry-data.ts'
 import type { Reference } from '../../src/hub/hub.ts'
-import { exactJsonText, type Json, sensitive } from '../../src/base/sensitive/index.ts'
+import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import { sentence } from '../format.ts'
 import { type Entry, isDefinedInConfig, nameOf } from './entry.ts'
 import { dataOf, editOf, type Fields } from './fields.ts'
@@ -43,7 +43,7 @@ export function asUri({ id }: Entry, data: JsonObject): string {
     throw new Error(
       'Converting this connection to a URI would change a number in its extra field. Copy it as JSON instead.',
     )
-  return formatConnectionUri(parseConnectionJson(id, sensitive(exactJsonText(data)))).reveal()
+  return formatConnectionUri(parseConnectionJson(id, sensitive(JSON.stringify(data)))).reveal()
 }
 
 export function envNameOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
@@ -68,9 +68,9 @@ export function asYaml(entry: Entry, names: readonly string[], open: Fields): st
       })
   const data = dataOf(fields)
   const key = (name: string) => (/^[a-z_][\w.-]*$/i.test(name) ? name : JSON.stringify(name))
-  if (entry.kind === 'variable') return `${key(entry.id)}: ${exactJsonText(data['value'] ?? '')}\n`
+  if (entry.kind === 'variable') return `${key(entry.id)}: ${JSON.stringify(data['value'] ?? '')}\n`
   return `${key(nameOf(entry))}:\n${Object.entries(data)
-    .map(([name, value]) => `  ${key(name)}: ${exactJsonText(value)}\n`)
+    .map(([name, value]) => `  ${key(name)}: ${JSON.stringify(value)}\n`)
     .join('')}`
 }
 

@@ -7,7 +7,6 @@
 import { useState } from 'preact/hooks'
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { formOf } from '../../src/airflow/connection-types.ts'
-import { exactJsonText } from '../../src/base/sensitive/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
 import { type ConnectionSummary, OMISSION_MARKER } from '../../src/hub/connection-summary.ts'
 import { addressOf, setParameter } from '../address.ts'
@@ -173,7 +172,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
   }
   const forms: [string, () => void][] = []
   if (mayRead && entry.kind === 'connection') forms.push(['URI', () => copy('the URI', (data) => asUri(entry, data))])
-  if (mayRead) forms.push(['JSON', () => copy('the JSON', exactJsonText)])
+  if (mayRead) forms.push(['JSON', () => copy('the JSON', (value) => JSON.stringify(value))])
   if (mayRead && entry.kind !== 'secret')
     forms.push(['Environment variable', () => copy('the environment variable', (data) => asEnvLine(entry, data))])
 

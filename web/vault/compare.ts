@@ -3,7 +3,7 @@
  * discarded after the comparison.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { canonicalJson, exactJsonText, type Fingerprint, sensitive } from '../../src/base/sensitive/index.ts'
+import { canonicalJson, type Fingerprint, sensitive } from '../../src/base/sensitive/index.ts'
 import { type Digested, sharedSecrets } from '../../src/hub/comparison.ts'
 import { mustDiffer } from '../../src/hub/field-secrecy.ts'
 import { fieldsOf as storedFields, textOf } from '../../src/hub/stored-fields.ts'
@@ -26,7 +26,7 @@ export async function differences(one: EntrySnapshot, other: EntrySnapshot): Pro
   const digest = await newDigest()
   const digests = async ({ env, entry, history }: EntrySnapshot): Promise<Fields> => {
     const fields = fieldsOf(await readValues(env, entry.path, history?.number))
-    const pairs = Array.from(fields, async ([name, value]) => [name, await digest(exactJsonText(value))] as const)
+    const pairs = Array.from(fields, async ([name, value]) => [name, await digest(JSON.stringify(value))] as const)
     return new Map(await Promise.all(pairs))
   }
   return [...changesBetween(await digests(one), await digests(other)).keys()]

@@ -3,7 +3,7 @@
  * do.
  */
 import { parseJsonText } from '../../src/airflow/connection.ts'
-import { exactJsonText, type Json, parseExactJson } from '../../src/base/sensitive/index.ts'
+import { type Json, parseExactJson } from '../../src/base/sensitive/index.ts'
 import { VAULT_ID_HEADER } from '../../src/hub/formats/ui-format.ts'
 import { site, vaultIdOf } from './site.ts'
 
@@ -91,7 +91,7 @@ export async function send<Data>(
           ? {}
           : { 'Content-Type': `application/${method === 'PATCH' ? 'merge-patch+' : ''}json` }),
       },
-      body: body === undefined ? null : exactJsonText(body),
+      body: body === undefined ? null : JSON.stringify(body),
       cache: 'no-store',
       redirect: 'error',
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),

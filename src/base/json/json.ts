@@ -1,5 +1,5 @@
 /**
- * JSON for the embedded server: numbers keep their original text, limits are enforced while parsing, and keys cannot
+ * JSON for the embedded server: numbers keep their original text, limits are enforced, and keys cannot
  * pollute a prototype.
  *
  * Invariant: `stringifyJson(parseJson(text))` equals `text`, so a client gets back `1.10` and `12345678901234567890`
@@ -17,6 +17,9 @@ export class ExactNumber {
   readonly text: string
   constructor(text: string) {
     this.text = text
+  }
+  toJSON(): unknown {
+    return JSON.rawJSON(this.text)
   }
 }
 
@@ -42,10 +45,13 @@ export class RawJson {
     this.#value ??= this.#parse(this.text)
     return this.#value
   }
+  toJSON(): unknown {
+    return this.value()
+  }
 }
 
 /**
- * The limits that are enforced while parsing: those of Vault 1.20 and later, plus a cap on the total number of values.
+ * The parser's limits: those of Vault 1.20 and later, plus a cap on the total number of values.
  */
 export interface JsonLimits {
   /** The maximum nesting depth of objects and arrays. Default 300. */
@@ -71,17 +77,9 @@ export const DEFAULT_JSON_LIMITS: JsonLimits = {
   values: 100_000,
 }
 
-/**
- * Thrown for invalid JSON. The message includes the offset and what was expected, but never quotes the input (security
- * statement S10).
- */
+/** Thrown for invalid JSON. The message never quotes the input (security statement S10). */
 export class JsonSyntaxError extends Error {
   readonly code = 'json-syntax'
-  readonly offset: number
-  constructor(message: string, offset: number) {
-    super(message)
-    this.offset = offset
-  }
 }
 
 /** Thrown when the input exceeds one of the `JsonLimits`. */

@@ -1,18 +1,9 @@
-import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { canonicalJson, exactJsonText, exactNumberText, type Json, parseExactJson } from './index.ts'
+import { canonicalJson, exactNumberText, parseExactJson } from './index.ts'
 
 it('numbers are written as they were read', () => {
   const text = '{"a":1.0,"b":[12345678901234567890,1e3,-0],"c":"1.0","d":{"e":3}}'
-  expect(exactJsonText(parseExactJson(text))).toBe(text)
-})
-
-it('values from JSON.parse are written as by JSON.stringify', async () => {
-  await fc.assert(
-    fc.property(fc.jsonValue(), (value) => {
-      expect(exactJsonText(value as Json)).toBe(JSON.stringify(value))
-    }),
-  )
+  expect(JSON.stringify(parseExactJson(text))).toBe(text)
 })
 
 it('exactNumberText returns the text of a number that JavaScript would write differently', () => {

@@ -2,10 +2,10 @@
  * Reads and writes JSON without changing its numbers. JavaScript would reformat `1.0`, `1e3` or `12345678901234567890`,
  * which affects Airflow tasks because Python distinguishes `1.0` from `1`.
  *
- * `parseExactJson` returns such numbers as `ExactNumber` objects. Most code never sees these objects, so the `Json`
- * type leaves them out.
+ * `parseExactJson` returns such numbers as `ExactNumber` objects, which `JSON.stringify` writes as they were read. Most
+ * code never sees these objects, so the `Json` type leaves them out.
  */
-import { DEFAULT_JSON_LIMITS, ExactNumber, type JsonValue, parseJson, stringifyJson } from '../json/index.ts'
+import { DEFAULT_JSON_LIMITS, ExactNumber, parseJson } from '../json/index.ts'
 
 const UNLIMITED = Number.POSITIVE_INFINITY
 /**
@@ -26,9 +26,9 @@ export function parseExactJson(text: string): Json {
   return parseJson(text, LIMITS) as Json
 }
 
-/** Like `JSON.stringify`, but writes each `ExactNumber` with its original text. */
-export function exactJsonText(value: Json): string {
-  return containsExactNumber(value) ? stringifyJson(value as JsonValue) : JSON.stringify(value)
+/** Converts each `ExactNumber` to a JavaScript number, which may round it. */
+export function withPlainNumbers(value: Json): Json {
+  return JSON.parse(JSON.stringify(value)) as Json
 }
 
 /** Returns the original text of an `ExactNumber`, or undefined for any other value, including a plain number. */
@@ -44,11 +44,6 @@ function canonicalNumber(text: string): string {
   const value = Number(text)
   const isRounded = !Number.isFinite(value) || (/^-?\d+$/.test(text) && !Number.isSafeInteger(value))
   return isRounded ? text : JSON.stringify(value)
-}
-
-function containsExactNumber(value: unknown): boolean {
-  if (typeof value !== 'object' || value === null) return false
-  return value instanceof ExactNumber || Object.values(value).some(containsExactNumber)
 }
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }

@@ -19,7 +19,7 @@ import {
   textOf,
   URI_FIELD,
 } from '../../hub/index.ts'
-import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
+import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { checkoutId, withPendingSet } from '../replaced/index.ts'
@@ -329,7 +329,7 @@ function writeOf({ entry, content, restored }: FieldChanges, after: Values): Wri
   )
     return { kind: 'put', data }
   // Store `extra` as a string to preserve the exact formatting of its numbers.
-  const extra = changed.some((name) => name.startsWith('extra')) ? exactJsonText(now) : old
+  const extra = changed.some((name) => name.startsWith('extra')) ? JSON.stringify(now) : old
   return { kind: 'put', data: data.map((clear) => ({ ...clear, extra })) }
 }
 

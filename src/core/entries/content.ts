@@ -8,11 +8,11 @@ import { unlessDenied } from '../apply/index.ts'
 import { assembleData, fieldsOf, flattenData, type Hub, joinFieldPath, splitFieldPath } from '../../hub/index.ts'
 import {
   canonicalJson,
-  exactJsonText,
   type Json,
   type Sensitive,
   sensitive,
   visible,
+  withPlainNumbers,
 } from '../../base/sensitive/index.ts'
 import { readSecret, readSubkeys, type SecretData } from '../../vault/index.ts'
 import { type Entry, isLive, type Kind, versionOf } from './entry.ts'
@@ -117,7 +117,7 @@ export function lossOf(
   { data, fields }: Content,
 ): string | undefined {
   if (kind === 'secret') return undefined
-  const stored = (data ?? withPlaceholders(kind, fields)).map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
+  const stored = (data ?? withPlaceholders(kind, fields)).map((clear) => withPlainNumbers(clear) as JsonObject)
   const reading =
     kind === 'variable'
       ? readStoredVariable(stored)

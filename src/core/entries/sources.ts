@@ -28,7 +28,7 @@ import {
   valuePath,
   writtenAt,
 } from '../../hub/index.ts'
-import { exactJsonText, type Json, visible } from '../../base/sensitive/index.ts'
+import { type Json, visible, withPlainNumbers } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type Changes, isSame, type Value, withChanges } from './content.ts'
@@ -173,7 +173,7 @@ function changeSource(
  * that it converts back to exactly the string that the user entered.
  */
 function literalOf({ kind }: DeclaredEntry, value: Value, old: Json | undefined): Json {
-  const clear = JSON.parse(exactJsonText(value.reveal())) as Json
+  const clear = withPlainNumbers(value.reveal())
   if (kind !== 'variable' || typeof old === 'string' || typeof clear !== 'string') return clear
   const parsed = parseJsonText(clear)?.value ?? clear
   return typeof parsed === typeof old && JSON.stringify(parsed) === clear ? parsed : clear

@@ -5,7 +5,7 @@
  * Invariant: only edited fields are written, and a placeholder is never saved as a value.
  */
 import { assembleData, flattenData, objectIn, textOf } from '../../hub/index.ts'
-import { exactJsonText, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
+import { type Sensitive, sensitive, visible, withPlainNumbers } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { badValue, changeFields } from '../../core/entries/change-fields.ts'
 import { differences, readContent, type Value, type Values } from '../../core/entries/content.ts'
@@ -44,7 +44,7 @@ export function draftEntry(hub: OpenHub, name: string, options: EntryOptions): P
     const lines = [
       `// ${titleOf(entry)} in ${hub.environment}, version ${versionOf(entry)}`,
       `// "${KEPT}" stands for a hidden value. To keep the value, leave the placeholder. To change it, type the new value instead. Delete a key to remove the field.`,
-      JSON.stringify(JSON.parse(exactJsonText(assembleData(entry.kind, new Map(masked)).reveal())), undefined, 2),
+      JSON.stringify(withPlainNumbers(assembleData(entry.kind, new Map(masked)).reveal()), undefined, 2),
     ]
     return { name: `${entry.kind}:${entry.id}`, version: versionOf(entry), text: `${lines.join('\n')}\n` }
   })

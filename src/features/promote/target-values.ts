@@ -3,7 +3,6 @@
  *
  * Invariant: these values are put into a version before it is written, so the target never serves the source's.
  */
-import { exactJsonText } from '../../base/sensitive/index.ts'
 import { isLoopbackHost } from '../../base/text/loopback.ts'
 import { type Changes, isSame, type Values, withChanges } from '../../core/entries/content.ts'
 import { type Entry, versionOf } from '../../core/entries/entry.ts'
@@ -64,7 +63,7 @@ export function withTargetValues(entry: Entry, data: SecretData, values: Changes
   const isText = entry.kind === 'connection' && typeof data.reveal()['extra'] === 'string'
   // An `extra` that was a string stays one, which preserves the exact formatting of its numbers.
   return assembleData(entry.kind, withChanges(given, values)).map((clear) =>
-    isText && typeof clear['extra'] === 'object' ? { ...clear, extra: exactJsonText(clear['extra']) } : clear,
+    isText && typeof clear['extra'] === 'object' ? { ...clear, extra: JSON.stringify(clear['extra']) } : clear,
   )
 }
 

@@ -6,7 +6,7 @@
  * secret.
  */
 import type { JsonObject } from '../../airflow/index.ts'
-import { exactJsonText } from '../../base/sensitive/index.ts'
+import { withPlainNumbers } from '../../base/sensitive/index.ts'
 import { UNREAD, type Values } from '../../core/entries/content.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import { inSession, type Session } from '../../core/entries/find.ts'
@@ -75,7 +75,7 @@ export async function testCandidate(
   if (entry.kind !== 'connection') return untested('only connections can be tested')
   if ([...fields.values()].includes(UNREAD))
     return untested("you do not have permission to read this connection's values")
-  const data = assembleData(entry.kind, fields).map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
+  const data = assembleData(entry.kind, fields).map((clear) => withPlainNumbers(clear) as JsonObject)
   const found = connectionIn(session, entry, data)
   if ('verdict' in found) return found.verdict
   const { observer, signal } = session

@@ -6,7 +6,7 @@
  * As in Vault, object keys, numbers, booleans and nulls stay in plaintext.
  */
 import { setImmediate as turn } from 'node:timers/promises'
-import QuickLRU from 'quick-lru'
+import { LRUCache } from 'lru-cache'
 import { HmacKey } from '../../base/sensitive/hmac.ts'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson, stringifyJson } from '../../base/json/index.ts'
 
@@ -42,7 +42,7 @@ const LARGE_TEXT_LENGTH = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
   const hmacKey = new HmacKey(salt)
-  const short = new QuickLRU<string, string>({ maxSize: HASH_CACHE_SIZE })
+  const short = new LRUCache<string, string>({ max: HASH_CACHE_SIZE })
   // Maps an object to its hashed JSON. This is safe only for objects that never change: documents from the engines'
   // caches, and the large fields that `prepare` has hashed.
   const known = new WeakMap<object, string>()

@@ -13,7 +13,7 @@
  * that a name or an entry was deleted.
  */
 import { type Cipheriv, createCipheriv, timingSafeEqual } from 'node:crypto'
-import QuickLRU from 'quick-lru'
+import { LRUCache } from 'lru-cache'
 import { HmacKey } from '../../base/sensitive/hmac.ts'
 import { corrupt } from './errors.ts'
 import type { Keyring } from './keyring.ts'
@@ -133,6 +133,6 @@ function counterBlocks(first: Buffer, count: number): Buffer {
   return blocks
 }
 
-function newCache(): QuickLRU<string, string> {
-  return new QuickLRU({ maxSize: NAME_CACHE_SIZE })
+function newCache(): LRUCache<string, string> {
+  return new LRUCache({ max: NAME_CACHE_SIZE })
 }

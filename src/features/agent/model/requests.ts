@@ -5,7 +5,7 @@
  * lookups and mount lookups are answered locally, so clients never see the agent's Vault token.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
-import { exactJsonText, type Json, parseExactJson, type Sensitive } from '../../../base/sensitive/index.ts'
+import { type Json, parseExactJson, type Sensitive } from '../../../base/sensitive/index.ts'
 import { encodePath, type JsonRecord, VaultUsageError } from '../../../vault/index.ts'
 import type { AgentFile } from '../../../core/credentials/agent-file.ts'
 import type { CacheResult, ResponseCache } from './cache.ts'
@@ -98,7 +98,7 @@ function bare(namespace: string): string {
 }
 
 function reply(status: number, body: Json): Reply {
-  return { status, text: exactJsonText(body) }
+  return { status, text: JSON.stringify(body) }
 }
 
 function refusal(status: number, text: string): Reply {

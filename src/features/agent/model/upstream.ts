@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { PROBE } from '../../../core/audit-log/record.ts'
-import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { type JsonRecord, VaultClient, VaultError, type VaultErrorCode, VaultUsageError } from '../../../vault/index.ts'
 import { folderConnection, readIn } from '../../../vault/service-folder.ts'
 import { AGENT_FILE, type AgentFile } from '../../../core/credentials/agent-file.ts'
@@ -93,6 +93,10 @@ async function readOnce(
 }
 
 function responseOf(status: number, body: Json): VaultResponse {
-  const content = exactJsonText([status, (body as JsonRecord | null)?.['data'] ?? null])
-  return { status, text: sensitive(exactJsonText(body)), digest: createHash('sha256').update(content).digest('base64') }
+  const content = JSON.stringify([status, (body as JsonRecord | null)?.['data'] ?? null])
+  return {
+    status,
+    text: sensitive(JSON.stringify(body)),
+    digest: createHash('sha256').update(content).digest('base64'),
+  }
 }

@@ -9,7 +9,7 @@ import type { ConnectionForm, KeyLogin } from '../../../airflow/connection-types
 import { KEY_AUTHENTICATOR } from '../../../airflow/snowflake.ts'
 import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
-import { exactJsonText, type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
+import { type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { badValue } from '../../../core/entries/change-fields.ts'
 import { askText } from '../../../terminal/question.ts'
 import { enterValue } from '../../../terminal/input.ts'
@@ -115,7 +115,7 @@ export async function enterConnection(
     }
   }
   if (fields.get('password') === '') fields.delete('password')
-  return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
+  return sensitive(JSON.stringify({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
 }
 
 function keyIn(field: string): string {

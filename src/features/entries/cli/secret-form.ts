@@ -1,7 +1,7 @@
 /** Collects the fields of a new service secret from prompts, a file or standard input. */
 import { problemsOfFields, joinFieldPath } from '../../../hub/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
-import { exactJsonText, type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
+import { type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import type { Io } from '../../../terminal/io.ts'
 import { askText } from '../../../terminal/question.ts'
@@ -69,5 +69,5 @@ async function askFields(known: readonly ShapeField[], io: Io): Promise<Sensitiv
       if (name === '') break
       await askValue({ name, kind: 'text' })
     }
-  return sensitive(exactJsonText(Object.fromEntries(fields)))
+  return sensitive(JSON.stringify(Object.fromEntries(fields)))
 }

@@ -11,7 +11,6 @@
  * This class does no locking: `engine.ts` runs one change per key at a time.
  */
 import { LRUCache } from 'lru-cache'
-import QuickLRU from 'quick-lru'
 import { parseJson, RawJson } from '../../../base/json/index.ts'
 import { listInSlices, type Page, pageOf, type Storage, type Write } from '../../storage/index.ts'
 import {
@@ -57,7 +56,7 @@ const ABSENT_PATHS = 1024
 export class KeyStore {
   readonly #storage: Storage
   readonly #states = new LRUCache<string, KeyState>({ maxSize: CACHE_BYTES, sizeCalculation: estimateKeyStateBytes })
-  readonly #absent = new QuickLRU<string, true>({ maxSize: ABSENT_PATHS })
+  readonly #absent = new LRUCache<string, true>({ max: ABSENT_PATHS })
   /** The names of the folder that is being listed in pages. Dropped when a key is created or removed. */
   #paged: { readonly folder: string; readonly names: Promise<string[]> } | undefined
 

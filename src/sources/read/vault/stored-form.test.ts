@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type JsonObject, readStoredConnection, readStoredVariable } from '../../../airflow/index.ts'
-import { exactJsonText, parseExactJson, sensitive } from '../../../base/sensitive/index.ts'
+import { parseExactJson, sensitive } from '../../../base/sensitive/index.ts'
 import { storedForm } from './stored-form.ts'
 
 function form(kind: 'connection' | 'variable' | 'secret', data: JsonObject) {
@@ -20,7 +20,7 @@ describe('a connection', () => {
   it('preserves numbers in its extra, and formats other numbers as Python does', () => {
     const written = '{"conn_type":"http","host":1.0,"port":443.0,"extra":{"id":12345678901234567890,"a":[1e3]}}'
     const { data, notes } = form('connection', parseExactJson(written) as JsonObject)
-    expect(exactJsonText(data ?? null)).toBe(
+    expect(JSON.stringify(data ?? null)).toBe(
       '{"conn_type":"http","host":"1.0","port":443,"extra":"{\\"id\\":12345678901234567890,\\"a\\":[1e3]}"}',
     )
     expect(notes).toEqual([

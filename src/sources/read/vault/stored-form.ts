@@ -19,7 +19,7 @@ import {
   storedVariable,
   uriExtraText,
 } from '../../../airflow/index.ts'
-import { exactJsonText, exactNumberText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { exactNumberText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Note } from '../found.ts'
 import { normalised } from '../written-connection.ts'
 
@@ -87,7 +87,7 @@ function connectionForm(id: string, record: JsonObject): StoredForm {
  */
 function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
   const written = exactNumberText(port)
-  const text = extra === undefined ? undefined : exactJsonText(extra)
+  const text = extra === undefined ? undefined : JSON.stringify(extra)
   return {
     ...record,
     ...(port === undefined ? {} : { port: written === undefined ? port : Number(written) }),
@@ -193,7 +193,7 @@ function variableForm(record: JsonObject): StoredForm {
   }
   if (typeof value !== 'string')
     notes.push(normalised("the variable's value is not a string, so it is converted to JSON text"))
-  const text = typeof value === 'string' ? value : exactJsonText(value)
+  const text = typeof value === 'string' ? value : JSON.stringify(value)
   return { kind: 'stored', data: storedVariable(sensitive(text)), description: undefined, notes }
 }
 
