@@ -36,6 +36,3 @@ function copy(value: object, aliases: object): object {
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null
 }
-
-/** Adds `message` as an alias for the `text` field of a problem or finding. */
-export const MESSAGE = { text: 'message' } as const

@@ -49,7 +49,7 @@ describe('the summary of applied changes', () => {
 
 it('a change that was not made is shown with its reason and a hint', () => {
   expect(
-    notDoneLines([failed, { ...failed, status: 'drifted', hint: undefined, text: 'changed meanwhile' }], PLAIN),
+    notDoneLines([failed, { ...failed, status: 'drifted', hint: undefined, message: 'changed meanwhile' }], PLAIN),
   ).toEqual([
     'x connection  x  403 permission denied',
     `${' '.repeat(17)}use another token`,
@@ -58,7 +58,7 @@ it('a change that was not made is shown with its reason and a hint', () => {
 })
 
 it('a hint that consecutive lines share is shown once, after the last line', () => {
-  const problem = (id: string, hint: string) => ({ address: `secret:${id}`, text: 'gone', hint })
+  const problem = (id: string, hint: string) => ({ address: `secret:${id}`, message: 'gone', hint })
   expect(problemLines([problem('a', 'one\ntwo'), problem('b', 'one\ntwo'), problem('c', 'three')], '!', PLAIN)).toEqual(
     [
       '! secret      a  gone',

@@ -56,19 +56,19 @@ const MARKS: Readonly<Record<NotDone['status'], (paint: Paint) => string>> = {
 
 export interface AddressProblem {
   readonly address: string
-  readonly text: string
+  readonly message: string
   readonly hint: string | undefined
 }
 
 /**
- * Formats each problem as `x connection  project_trading_ibkr  text`, with the hint below the text. If consecutive
+ * Formats each problem as `x connection  project_trading_ibkr  message`, with the hint below it. If consecutive
  * problems have the same hint, it is shown once, after the last of them.
  */
 export function problemLines(problems: readonly AddressProblem[], mark: string, paint: Paint): string[] {
-  return problems.flatMap(({ address, text, hint }, index) => {
+  return problems.flatMap(({ address, message, hint }, index) => {
     const hints = hint === undefined || hint === problems[index + 1]?.hint ? [] : hint.split('\n')
     const rows = [
-      [`${mark} ${kindOf(address)}`, idOf(address), text],
+      [`${mark} ${kindOf(address)}`, idOf(address), message],
       ...hints.map((line) => ['', '', paint.dim(line)]),
     ]
     return table(rows, { minWidths: ['x connection'.length], colored: true })

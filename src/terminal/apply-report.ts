@@ -10,7 +10,6 @@ import type { Screen } from './screen.ts'
 import type { YES } from './shared-options.ts'
 import { plural } from '../base/text/plural.ts'
 import { confirmOrFail } from './confirm.ts'
-import { MESSAGE, withAliases } from './aliases.ts'
 
 /** Prints the result of an apply and returns the exit status. */
 export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
@@ -51,7 +50,7 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   if (plan.changes.length > 0) screen.say(applySummary(applied))
   if (left > 0)
     screen.sayAlways(`interrupted: ${done.length} applied, ${left} remaining; run the command again to continue`)
-  screen.document({ plan: planDocument(plan), applied: withAliases(applied, { notDone: MESSAGE }) })
+  screen.document({ plan: planDocument(plan), applied })
   const blocked = new Set(plan.blocked.map(({ address }) => address))
   const pending = plan.administrator?.changes.filter(({ address }) => blocked.has(address)).length ?? 0
   if (pending > 0)

@@ -151,3 +151,8 @@ function supportsColor({ env, stdout }: Io): boolean {
   if (isSet('NO_COLOR')) return false
   return isSet('FORCE_COLOR') || isSet('CI') || (stdout.isTTY === true && env['TERM'] !== 'dumb')
 }
+
+/** Turns a step or an event, whose JSON has `text`, into a problem, whose JSON has `message`. */
+export function withMessage({ text, ...rest }: { readonly text: string }): object {
+  return { ...rest, message: text }
+}

@@ -68,7 +68,7 @@ projects:
 
   async apply(teams, options = {}) {
     const { applied } = await applyHub(this.declare(teams).open(), { ...this.how, ...options })
-    if (applied?.notDone.length > 0) throw new Error(applied.notDone.map(({ text }) => text).join())
+    if (applied?.notDone.length > 0) throw new Error(applied.notDone.map(({ message }) => message).join())
   }
 
   /** Makes later operations use a token that has only the given hub policy. */

@@ -269,10 +269,10 @@ it('passes the upgraded release once a pod runs, with every role, and leaves no 
   const inAirflow = checks.filter(({ code }) => code === 'airflow-lookup').map(({ state }) => state)
   expect(new Set(inAirflow)).toEqual(new Set(['not-checked']))
   // Ignore the finding about the create-user-job service account, which only the official chart has.
-  const findings = release.findings.filter(({ text }) => !text.endsWith('exist: airflow/airflow-create-user-job'))
+  const findings = release.findings.filter(({ message }) => !message.endsWith('exist: airflow/airflow-create-user-job'))
   expect(findings).toMatchObject([
     { severity: 'warning', name: 'airflow-triggerer' },
-    { severity: 'warning', text: expect.stringContaining('no DAG code') },
+    { severity: 'warning', message: expect.stringContaining('no DAG code') },
   ])
   expect(release.workloads).toContainEqual({
     name: 'airflow-worker-docks',
@@ -345,14 +345,14 @@ it('fails until the executor and the DAGs have their permissions, and prints com
   await install(values, OWN_KEY, 'executor=KubernetesExecutor', 'allowPodLaunching=false')
   const after = await findingsOfRelease()
   expect(after).toMatchObject({ status: 0, errors: [] })
-  expect(after.all.filter(({ text }) => /breaks team isolation|not checked/.test(text))).toMatchObject([
-    { text: expect.stringContaining('dags/cranes.py:4') },
+  expect(after.all.filter(({ message }) => /breaks team isolation|not checked/.test(message))).toMatchObject([
+    { message: expect.stringContaining('dags/cranes.py:4') },
     { name: 'airflow/airflow-worker-cranes', hint: expect.stringContaining('dags/cranes.py:3') },
   ])
 
   write('SQLExecuteQueryOperator(conn_id="cranes_db", sql="{{ var.value.docks_day }}")')
-  const text = 'docks_day is not shared with the tasks of cranes (dags/cranes.py:2)'
-  expect(await findingsOfRelease()).toMatchObject({ status: 1, errors: [{ text }] })
+  const message = 'docks_day is not shared with the tasks of cranes (dags/cranes.py:2)'
+  expect(await findingsOfRelease()).toMatchObject({ status: 1, errors: [{ message }] })
   write('pass')
 })
 

@@ -42,7 +42,7 @@ async function signIn(hub, how) {
 }
 
 const DAY = 86_400_000
-const EDIT = { kind: 'add', right: 'edit', projects: 'all' } as const
+const EDIT = { kind: 'add', role: 'edit', projects: 'all' } as const
 let c: KeyedCluster
 
 const read = (path: string): string => readFileSync(c.at(path), 'utf8')

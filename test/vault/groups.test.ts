@@ -21,7 +21,7 @@ import { configureOidc, type OidcIssuer, startOidcIssuer } from './oidc.helper.t
 useTeamsTarget()
 
 const PAGE = 'https://plenum.example.com'
-const EDIT = { kind: 'add', right: 'edit', projects: ['trading'] } as const
+const EDIT = { kind: 'add', role: 'edit', projects: ['trading'] } as const
 let hub: TeamsHub
 let own: string
 let issuer: OidcIssuer
@@ -83,7 +83,7 @@ it('admits only members, and changes and revokes their permissions while they ar
     'analytics',
   ])
   expect((await listPeople(hub.open(), agreeing())).holders).toMatchObject([
-    { kind: 'group', name, grants: [{ right: 'edit', project: 'analytics' }] },
+    { kind: 'group', name, grants: [{ role: 'edit', project: 'analytics' }] },
   ])
   await change(name, { kind: 'remove' })
   expect([await readable(hub, token), await signIn(name), await signIn('sales')]).toEqual([[], 'refused', 'refused'])

@@ -19,7 +19,7 @@ beforeAll(async () => {
   home = mkdtempSync(join(hub.folder, 'home-'))
   issuer = await startOidcIssuer()
   await configureOidc(hub.target, issuer)
-  await changeGroup(hub.open(), 'desk', { kind: 'add', right: 'read', projects: ['trading'] }, agreeing())
+  await changeGroup(hub.open(), 'desk', { kind: 'add', role: 'read', projects: ['trading'] }, agreeing())
 })
 afterAll(() => issuer.close())
 

@@ -178,7 +178,7 @@ describe('with `teams: apart`', () => {
     const { link } = await changePerson(
       hub.open(),
       'desk',
-      { kind: 'add', right: 'replace', projects: ['trading'] },
+      { kind: 'add', role: 'replace', projects: ['trading'] },
       { ...AGREEING, url: ui.address },
     )
     const person = await visit(link?.url.reveal() ?? '')

@@ -18,7 +18,7 @@ it('signs a group member in, only in the tab that started the sign-in, and conti
   await changeGroup(
     hub.open(),
     'desk',
-    { kind: 'add', right: 'edit', projects: ['trading'] },
+    { kind: 'add', role: 'edit', projects: ['trading'] },
     { ...AGREEING, url: address },
   )
 

@@ -21,7 +21,7 @@ useBrowser()
 usePlaces()
 
 const PASSWORD = `${CANARY}-their-own`
-const REVIEWER: PersonChange = { kind: 'add', right: 'review', projects: 'all' }
+const REVIEWER: PersonChange = { kind: 'add', role: 'review', projects: 'all' }
 
 let hub: TeamsHub
 let ui: ServedUi
@@ -164,7 +164,7 @@ describe('on a shared Vault', () => {
     await admin.choose('All projects, including future ones')
     await admin.choose('trading')
     await admin.press('Review', 'Change roles', 'Close')
-    await command('by-command', { kind: 'change', right: 'replace', projects: ['trading'] })
+    await command('by-command', { kind: 'change', role: 'replace', projects: ['trading'] })
     await expectEqual('"of-others"')
 
     await admin.press('New link for by-page', 'Review', 'Create link')

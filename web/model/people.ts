@@ -16,7 +16,7 @@ export function commandOf(env: string, request: PeopleRequest, url: string | und
   const { name, change } = request
   const options = [
     ...(request.of === 'group' ? ['--group', ...(request.mount ? ['--oidc-mount', request.mount] : [])] : []),
-    ...('right' in change ? ['--role', change.right] : []),
+    ...('role' in change ? ['--role', change.role] : []),
     ...('projects' in change
       ? change.projects === 'all'
         ? ['--all-projects']

@@ -33,8 +33,8 @@ export interface Draft {
  */
 export function draftOf({ holder }: Task, { oidcMounts }: Choices): Draft {
   const { name = '', grants = [], mount = oidcMounts[0] } = holder ?? {}
-  const role = grants[0]?.right ?? 'review'
-  const held = grants.filter(({ right }) => right === role)
+  const role = grants[0]?.role ?? 'review'
+  const held = grants.filter((grant) => grant.role === role)
   return {
     name,
     role,
@@ -47,7 +47,7 @@ export function draftOf({ holder }: Task, { oidcMounts }: Choices): Draft {
 }
 
 export function requestOf({ action, holder }: Task, draft: Draft): PeopleRequest {
-  const { role: right, isAll, keepsOthers, mount } = draft
+  const { role, isAll, keepsOthers, mount } = draft
   const name = holder?.name ?? draft.name.trim()
   const validHours = action === 'invite' || action === 'link' ? VALID_HOURS[draft.valid] : undefined
   if (action === 'link') return { of: 'person', name, change: { kind: 'link' }, validHours }
@@ -56,7 +56,7 @@ export function requestOf({ action, holder }: Task, draft: Draft): PeopleRequest
   const change =
     action === 'remove'
       ? ({ kind: 'remove' } as const)
-      : ({ kind: action === 'change' && !keepsOthers ? 'change' : 'add', right, projects } as const)
+      : ({ kind: action === 'change' && !keepsOthers ? 'change' : 'add', role, projects } as const)
   return action === 'add-group' || holder?.kind === 'group'
     ? { of: 'group', name, change, mount }
     : { of: 'person', name, change, validHours }

@@ -207,7 +207,7 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
 function rolesOf({ grants, otherPolicies }: Holder): (readonly [role: string, where: string])[] {
   return [
     ...PERSON_ROLES.toReversed().flatMap((role) => {
-      const projects = grants.filter(({ right }) => right === role).map(({ project }) => project ?? 'all projects')
+      const projects = grants.filter((grant) => grant.role === role).map(({ project }) => project ?? 'all projects')
       return projects.length === 0 ? [] : [[role, projects.join(', ')] as const]
     }),
     ...otherPolicies.map((name) => ['policy', name] as const),

@@ -17,7 +17,7 @@ export interface Done {
 export interface NotDone extends Done {
   /** `skipped` means that the change was not attempted, for example because a dependency failed. */
   readonly status: 'drifted' | 'failed' | 'skipped'
-  readonly text: string
+  readonly message: string
   readonly hint: string | undefined
 }
 

@@ -19,7 +19,7 @@ export interface Reading {
 
 type Action = 'see' | 'read' | 'write'
 
-const NEEDED: Readonly<Record<Action, { readonly roles: readonly Grant['right'][]; readonly text: string }>> = {
+const NEEDED: Readonly<Record<Action, { readonly roles: readonly Grant['role'][]; readonly text: string }>> = {
   see: { roles: ['review', 'read', 'replace', 'edit'], text: 'any role (review is enough)' },
   read: { roles: ['read', 'edit'], text: 'the read or edit role' },
   write: { roles: ['replace', 'edit'], text: 'the edit or replace role' },
@@ -48,7 +48,7 @@ export async function readGrants({ hub, client, signal }: Reading): Promise<Gran
  */
 export async function roleFor(reading: Reading, project: string | undefined, what: Action): Promise<Grant | undefined> {
   return (await readGrants(reading)).find(
-    (grant) => NEEDED[what].roles.includes(grant.right) && (grant.project ?? project) === project,
+    (grant) => NEEDED[what].roles.includes(grant.role) && (grant.project ?? project) === project,
   )
 }
 
@@ -104,7 +104,7 @@ export async function denied(
   if (held !== undefined) {
     await requireCurrentCheckout(reading)
     return new CommandError('entry-denied', message, {
-      hint: `your ${held.right} role in ${where(held.project)} does not cover this entry's path: ${notCoveredHint()}`,
+      hint: `your ${held.role} role in ${where(held.project)} does not cover this entry's path: ${notCoveredHint()}`,
     })
   }
   const owner = reading.hub.projects.find(({ name }) => name === entry.project)?.owner ?? "the hub's operator"

@@ -35,13 +35,13 @@ export async function jobFindings(facts: ReleaseFacts, kubectl: Kubectl): Promis
         {
           ...own,
           severity: 'warning',
-          text: `${text}. Whether its job is switched on was not checked: ${jobs.reason}`,
+          message: `${text}. Whether its job is switched on was not checked: ${jobs.reason}`,
           hint: `if the job runs, ${addAccount()}`,
         },
       ]
     const effect = "The Helm job that runs with this account cannot read Airflow's options from Vault"
     return jobs.includes(account.name)
-      ? [{ ...own, severity: 'error', text: `${text}. ${effect}`, hint: addAccount() }]
+      ? [{ ...own, severity: 'error', message: `${text}. ${effect}`, hint: addAccount() }]
       : []
   })
 }

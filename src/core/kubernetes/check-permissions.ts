@@ -30,7 +30,7 @@ export async function permissionFindings(
     severity: 'warning',
     kind: 'release',
     name: facts.release.name,
-    text: `not checked: ${text}`,
+    message: `not checked: ${text}`,
     hint,
   })
   const all = needsOfRelease(facts, launches ?? [])
@@ -52,7 +52,7 @@ export async function permissionFindings(
           severity: 'warning',
           kind: 'account',
           name: accountName(account),
-          text: `this account runs DAG code and is allowed to ${may.join(', ')} in namespace ${namespace}, which breaks team isolation`,
+          message: `this account runs DAG code and is allowed to ${may.join(', ')} in namespace ${namespace}, which breaks team isolation`,
           hint: `this permission lets a DAG obtain any team's token or credentials. ${restriction({ account, namespace }, all, facts)}`,
         })
     } catch (error) {
@@ -129,7 +129,7 @@ function unmet(need: Need, { needs }: Needs, facts: ReleaseFacts): ReleaseFindin
     severity: 'error',
     kind: 'account',
     name: accountName(account),
-    text: `this account may not ${permissions.join(', ')} in namespace ${namespace} (needed by ${by})`,
+    message: `this account may not ${permissions.join(', ')} in namespace ${namespace} (needed by ${by})`,
     hint,
   }
 }

@@ -41,7 +41,13 @@ export function checkReleaseFacts(facts: ReleaseFacts): ReleaseFinding[] {
         ? `pass --release with one of: ${others.join(', ')}`
         : 'install the release, or pass --namespace or --kube-context'
     return [
-      { severity: 'error', kind: 'release', name, text: `no Airflow workloads found in namespace ${namespace}`, hint },
+      {
+        severity: 'error',
+        kind: 'release',
+        name,
+        message: `no Airflow workloads found in namespace ${namespace}`,
+        hint,
+      },
     ]
   }
   return [...unrecognised(facts), ...workloadFindings(facts), ...roleFindings(facts), ...teamFindings(facts)]
@@ -50,11 +56,11 @@ export function checkReleaseFacts(facts: ReleaseFacts): ReleaseFinding[] {
 function* unrecognised({ release, roles }: ReleaseFacts): Generator<ReleaseFinding> {
   if (roles.every(({ purpose }) => purpose.kind === 'team')) return
   const lacks = (wanted: string): boolean => !release.workloads.some(({ component }) => component === wanted)
-  const finding = (component: string, text: string): ReleaseFinding => ({
+  const finding = (component: string, message: string): ReleaseFinding => ({
     severity: 'unchecked',
     kind: 'release',
     name: release.name,
-    text,
+    message,
     hint: `add labels to workloads that use a custom start script, for example \`tier: airflow\` and \`component: ${component}\``,
   })
   if (lacks('scheduler'))
@@ -71,7 +77,7 @@ function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
       yield {
         ...own,
         severity: 'unchecked',
-        text: 'pods of an older revision are still running, and their role was not checked',
+        message: 'pods of an older revision are still running, and their role was not checked',
         hint: 'wait for the rollout to finish, or run `kubectl rollout status` to see why it is stuck',
       }
     if (accountsNamedBy(role).length === 0) continue
@@ -79,14 +85,14 @@ function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
       yield {
         ...own,
         severity: 'error',
-        text: `role ${role.name} does not accept the workload's service account ${accountName(account)}`,
+        message: `role ${role.name} does not accept the workload's service account ${accountName(account)}`,
         hint: addAccount(),
       }
     else if (!exists(account, facts))
       yield {
         ...own,
         severity: 'error',
-        text: `service account ${accountName(account)} does not exist`,
+        message: `service account ${accountName(account)} does not exist`,
         hint: 'create the service account: the pods cannot start without it',
       }
   }
@@ -105,7 +111,7 @@ function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
         severity: 'warning',
         kind: 'role',
         name: role.name,
-        text: `the role lists service accounts that do not exist: ${absent.map(accountName).join(', ')}`,
+        message: `the role lists service accounts that do not exist: ${absent.map(accountName).join(', ')}`,
         hint: 'remove the accounts from plenum.yaml, or upgrade the release if it should create them',
       }
   }
@@ -121,7 +127,7 @@ function* taskAccountFindings(role: HubRole, project: string, facts: ReleaseFact
     severity: 'error',
     kind: 'role',
     name: role.name,
-    text: `the team's task pods cannot start, because service account ${namespace}/${name} does not exist`,
+    message: `the team's task pods cannot start, because service account ${namespace}/${name} does not exist`,
     hint: `the chart creates it from workers.celery.sets since version 1.19. If yours does not, run \`kubectl -n ${namespace} create serviceaccount ${shellQuote(name)}\``,
   }
 }
@@ -150,7 +156,7 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
           severity: 'warning',
           kind: 'account',
           name: accountName(account),
-          text: `this service account belongs to team ${purpose.project}, but role ${central.name} also accepts it`,
+          message: `this service account belongs to team ${purpose.project}, but role ${central.name} also accepts it`,
           hint: 'the role can read only shared entries. To stop it from accepting this account, replace the pattern in airflow_auth with the names of the non-team service accounts',
         }
   }
@@ -160,7 +166,7 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
       severity: 'warning',
       kind: 'workload',
       name,
-      text: 'the triggerer can read only shared entries',
+      message: 'the triggerer can read only shared entries',
       hint: SHARED_ONLY,
     }
 }
@@ -170,7 +176,7 @@ function missingWorkers(
   project: string,
   own: readonly CheckedWorkload[],
   { release, podTeams }: ReleaseFacts,
-): Pick<ReleaseFinding, 'severity' | 'text'> | undefined {
+): Pick<ReleaseFinding, 'severity' | 'message'> | undefined {
   const { executor, localSettings } = release
   if (executor.includes('Kubernetes')) {
     const team = podTeams.find((one) => one.project === project)
@@ -178,18 +184,21 @@ function missingWorkers(
     return localSettings.includes('PLENUM_TEAMS')
       ? {
           severity: 'error',
-          text: "the task policy in airflow_local_settings.py does not have this role's current settings",
+          message: "the task policy in airflow_local_settings.py does not have this role's current settings",
         }
-      : { severity: 'warning', text: 'only tasks with a pod_override use this role, and those tasks were not checked' }
+      : {
+          severity: 'warning',
+          message: 'only tasks with a pod_override use this role, and those tasks were not checked',
+        }
   }
   const workers = own.filter(({ component }) => component === 'worker')
   const queue = routeOf(project, localSettings)?.queue
   if (queue === undefined && localSettings.includes('PLENUM_TEAMS'))
-    return { severity: 'error', text: 'the task policy in airflow_local_settings.py does not include this team' }
+    return { severity: 'error', message: 'the task policy in airflow_local_settings.py does not include this team' }
   if (queue !== undefined && workers.length > 0 && !workers.some(({ queues }) => queues.includes(queue)))
     return {
       severity: 'error',
-      text: `the team's tasks go to queue ${queue}, but none of the team's workers listens on that queue`,
+      message: `the team's tasks go to queue ${queue}, but none of the team's workers listens on that queue`,
     }
   if (workers.length > 0) return undefined
   // A role without service accounts, such as an AppRole role, may be used by workers outside this cluster. Finding no
@@ -197,7 +206,7 @@ function missingWorkers(
   const severity = accountsNamedBy(role).length === 0 ? 'warning' : 'error'
   return {
     severity,
-    text: "no worker in the release uses this role, so the team's tasks cannot read their entries in this cluster",
+    message: "no worker in the release uses this role, so the team's tasks cannot read their entries in this cluster",
   }
 }
 

@@ -30,7 +30,7 @@ export function sharingFindings(
       severity: use.hasDefault || readers.some(({ team }) => team === undefined) ? 'warning' : 'error',
       kind: 'release',
       name: release,
-      text: `${entry.id} is not shared with ${first.why}`,
+      message: `${entry.id} is not shared with ${first.why}`,
       hint: `if that code needs the entry, add \`share_with\` or \`shared: true\` to it in plenum.yaml, and run ${plenum('apply')}`,
     }
   })

@@ -8,9 +8,9 @@ const entries = [
 ]
 const NAMES = ['PATH', 'AIRFLOW_CONN_CRANES_DB', 'AIRFLOW_CONN_TIDES', 'AIRFLOW_VAR_REGION', 'AIRFLOW_VAR_OTHER']
 const found = (purpose, teams = 'apart') =>
-  exposedVariables({ teams, entries }, { purpose }, NAMES).map(({ severity, text }) => [
+  exposedVariables({ teams, entries }, { purpose }, NAMES).map(({ severity, message }) => [
     severity,
-    ...text.match(/AIRFLOW\w+/g),
+    ...message.match(/AIRFLOW\w+/g),
   ])
 
 it("fails for a variable that contains another team's entry, and warns about an undeclared entry", () => {

@@ -38,7 +38,9 @@ export function exposedVariables(
     text: string,
     hint: string,
   ): ReleaseProblem[] =>
-    all.length === 0 ? [] : [{ severity, text: `the container's environment sets ${abridged(all, 6)}, ${text}`, hint }]
+    all.length === 0
+      ? []
+      : [{ severity, message: `the container's environment sets ${abridged(all, 6)}, ${text}`, hint }]
   const refused = own.filter((name) => [byName.get(name)].some((entry) => entry !== undefined && !mayRead(entry)))
   return [
     ...problem(

@@ -17,7 +17,7 @@ const findings = (...items) =>
 it('reports the cause of the latest pod that did not start', async () => {
   const earlier = pod('first', SEALED, { finishedAt: '2027-01-04T09:00:00Z' })
   expect(await findings(pod('second', SEALED), earlier)).toMatchObject([
-    { severity: 'warning', text: expect.stringMatching(/in 2 pods .* second .*: Vault at \S+ is sealed$/) },
+    { severity: 'warning', message: expect.stringMatching(/in 2 pods .* second .*: Vault at \S+ is sealed$/) },
   ])
 })
 

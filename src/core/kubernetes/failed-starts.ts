@@ -33,11 +33,11 @@ export async function failedStarts(
     const failed = items.flatMap(failureOf).filter(({ time }) => Date.parse(time) > now - DAY_MS)
     const last = failed.toSorted((a, b) => a.time.localeCompare(b.time)).at(-1)
     if (last === undefined) return []
-    const text = `in the last day, Airflow did not start in ${plural(failed.length, 'pod')} for lack of its env_vars. The last was ${last.pod} at ${last.time}: ${visible(last.cause)}`
-    return [{ ...own, text, hint: 'once Vault works, clear the failed tasks in Airflow, and delete their pods' }]
+    const message = `in the last day, Airflow did not start in ${plural(failed.length, 'pod')} for lack of its env_vars. The last was ${last.pod} at ${last.time}: ${visible(last.cause)}`
+    return [{ ...own, message, hint: 'once Vault works, clear the failed tasks in Airflow, and delete their pods' }]
   } catch (error) {
     if (!(error instanceof CommandError && error.code === 'kubectl-failed')) throw error
-    return [{ ...own, text: `pods that failed to start were not checked: ${error.message}`, hint: undefined }]
+    return [{ ...own, message: `pods that failed to start were not checked: ${error.message}`, hint: undefined }]
   }
 }
 

@@ -30,7 +30,7 @@ export function findAgent(view: ContainerView, url: Json | undefined): { readonl
     if (config === undefined)
       problem = {
         severity: 'unchecked',
-        text: 'the agent sidecar was not checked, because it has no --config argument',
+        message: 'the agent sidecar was not checked, because it has no --config argument',
         hint: upgradeHint(),
       }
     else if (file === undefined) return error('the agent sidecar has an invalid --config argument')
@@ -47,6 +47,6 @@ function flagOf({ command = [], args = [] }: Container, flag: string): string | 
   return words.includes(flag) ? words[words.lastIndexOf(flag) + 1]?.replaceAll('$$', '$') : undefined
 }
 
-function error(text: string): ReleaseProblem {
-  return { severity: 'error', text, hint: upgradeHint() }
+function error(message: string): ReleaseProblem {
+  return { severity: 'error', message, hint: upgradeHint() }
 }

@@ -54,7 +54,7 @@ export async function missingObjects({ spec }: Pod, readData: ReadData): Promise
   }
   return [...missing].map((text) => ({
     severity: 'error',
-    text: `the pods cannot start: ${text}`,
+    message: `the pods cannot start: ${text}`,
     hint: 'create the missing object or key, or remove the reference to it',
   }))
 }
@@ -68,7 +68,7 @@ export function readinessProblems({ spec, status = {} }: Workload): ReleaseProbl
   if (spec.replicas === 0 || readyReplicas > 0) return []
   const hint = 'run `kubectl describe pods` and `kubectl logs` to find the cause'
   if (conditions.some(({ reason }) => reason === 'ProgressDeadlineExceeded'))
-    return [{ severity: 'error', text: 'no pods are ready, and the rollout has timed out', hint }]
+    return [{ severity: 'error', message: 'no pods are ready, and the rollout has timed out', hint }]
   if (observedGeneration === undefined && replicas === 0) return []
-  return [{ severity: 'unchecked', text: 'no pods are ready', hint: `wait for the pods to start, or ${hint}` }]
+  return [{ severity: 'unchecked', message: 'no pods are ready', hint: `wait for the pods to start, or ${hint}` }]
 }

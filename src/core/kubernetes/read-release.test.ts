@@ -92,7 +92,7 @@ async function findings(items, setup = DIRECT, stored?: StoredOption) {
     accounts,
   })
   expect(JSON.stringify(found)).not.toContain('planted')
-  return found.map(({ severity, name, text, hint }) => `${severity} ${name}: ${text} (${hint})`).join('\n')
+  return found.map(({ severity, name, message, hint }) => `${severity} ${name}: ${message} (${hint})`).join('\n')
 }
 
 it("fails if none of a team's workers listens to the policy's queue", () => {
@@ -106,9 +106,9 @@ it("fails if none of a team's workers listens to the policy's queue", () => {
   }
   expect(judged(['cranes'])).toEqual([])
   expect(judged(['cranes'], 'renamed')).toMatchObject([
-    { severity: 'error', text: expect.stringContaining('does not include this team') },
+    { severity: 'error', message: expect.stringContaining('does not include this team') },
   ])
-  expect(judged([])).toMatchObject([{ severity: 'error', text: expect.stringContaining('go to queue cranes') }])
+  expect(judged([])).toMatchObject([{ severity: 'error', message: expect.stringContaining('go to queue cranes') }])
 })
 
 it.each(['', ', ports: { airflow: 8111 }'])(

@@ -91,7 +91,7 @@ export async function readRelease(
 
 const NO_TEMPLATE: ReleaseProblem = {
   severity: 'warning',
-  text: "could not read the scheduler's pod_template_file, so the role of task pods was not checked",
+  message: "could not read the scheduler's pod_template_file, so the role of task pods was not checked",
   hint: 'mount the template from a ConfigMap, as the official chart does',
 }
 
@@ -120,10 +120,11 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
   }
   const update = updateHint(workload, wanted.role)
   const advised = problems.map((one): ReleaseProblem => {
-    if (one.text === noSettings().text && workload.component === UNKNOWN)
+    if (one.message === noSettings().message && workload.component === UNKNOWN)
       return {
         severity: 'unchecked',
-        text: "cannot tell whether this container runs Airflow. It has Airflow's image or environment variables, but an unrecognised command and none of Plenum's settings",
+        message:
+          "cannot tell whether this container runs Airflow. It has Airflow's image or environment variables, but an unrecognised command and none of Plenum's settings",
         hint: ifNotAirflow(update, workload.main),
       }
     return one.hint === upgradeHint() ? { ...one, hint: update } : one
@@ -136,7 +137,7 @@ function writerProblems({ hub, target }: OpenHub, { component, account }: Airflo
   if (login === undefined || ['api-server', 'webserver'].includes(component) || !admitsAccount(login, account))
     return []
   const hint = 'give the API server a service account of its own, or remove airflow_writes'
-  return [{ severity: 'error', text: `its service account ${account.name} may write connections to Vault`, hint }]
+  return [{ severity: 'error', message: `its service account ${account.name} may write connections to Vault`, hint }]
 }
 
 async function checkInit(
@@ -148,17 +149,17 @@ async function checkInit(
   const named = await namedRole(view, all)
   const login = named?.role.login
   if (named !== undefined && (login === undefined || named === wanted || admitsAccount(login, workload.account)))
-    return (await initProblems(view, named, all, hidden)).map((one) => ({ ...one, text: `${its}: ${one.text}` }))
-  const [text, hint] = [
+    return (await initProblems(view, named, all, hidden)).map((one) => ({ ...one, message: `${its}: ${one.message}` }))
+  const [message, hint] = [
     `${its} cannot log in to Vault to read Airflow's options`,
     initHint(workload, view, wanted.role),
   ]
   return isKnown
-    ? [{ severity: 'error', text, hint }]
+    ? [{ severity: 'error', message, hint }]
     : [
         {
           severity: 'warning',
-          text: `${text} (a problem only if this container runs Airflow)`,
+          message: `${message} (a problem only if this container runs Airflow)`,
           hint: ifNotAirflow(hint, view),
         },
       ]
@@ -171,5 +172,5 @@ function unchecked(error: unknown): ReleaseProblem {
     error instanceof CommandError
       ? 'you need permission to read the ConfigMaps and Secrets that the pods refer to'
       : undefined
-  return { severity: 'unchecked', text: `could not check the workload's settings: ${error.message}`, hint }
+  return { severity: 'unchecked', message: `could not check the workload's settings: ${error.message}`, hint }
 }

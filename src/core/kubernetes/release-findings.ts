@@ -5,7 +5,7 @@ import { plenum } from '../../base/findings/command-line.ts'
 export interface ReleaseProblem {
   /** `unchecked` fails verification just like `error`, because the skipped check might have found an error. */
   readonly severity: 'error' | 'unchecked' | 'warning'
-  readonly text: string
+  readonly message: string
   readonly hint: string | undefined
 }
 
@@ -28,14 +28,14 @@ export const upgradeHint = (): string =>
   `run ${plenum('adopt')} or merge the output of ${plenum('airflow config helm')} into your values, then upgrade the release`
 
 /** Replaces an error while the environment has `old_values: kept`. */
-export const keptForRollback = (): Omit<ReleaseProblem, 'text'> => ({
+export const keptForRollback = (): Omit<ReleaseProblem, 'message'> => ({
   severity: 'warning',
   hint: `the old values were kept for a rollback: run ${plenum('adopt --remove-old')}, then upgrade the release`,
 })
 
 /** Removes duplicates, sorts the most severe findings first, and groups findings with the same hint. */
 export function inOrder(findings: readonly ReleaseFinding[]): ReleaseFinding[] {
-  const distinct = new Map(findings.map((one) => [`${one.kind} ${one.name} ${one.text}`, one]))
+  const distinct = new Map(findings.map((one) => [`${one.kind} ${one.name} ${one.message}`, one]))
   const grouped = [...groupBy(distinct.values(), ({ hint }) => hint).values()].flat()
   return ['error', 'unchecked', 'warning'].flatMap((wanted) => grouped.filter(({ severity }) => severity === wanted))
 }

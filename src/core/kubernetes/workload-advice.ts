@@ -66,7 +66,7 @@ export async function hiddenOption(
   const remove = hasSwitch ? `set ${BUILT_IN_VARIABLES_KEY}.${given.from}: false` : 'remove that setting'
   const problem = (result: string, hint: string): ReleaseProblem => ({
     severity: 'error',
-    text: `${given.from} takes precedence over Vault for Airflow option ${option} (${result})`,
+    message: `${given.from} takes precedence over Vault for Airflow option ${option} (${result})`,
     hint,
   })
   const inCluster = given.form === '' ? await given.read() : undefined

@@ -63,7 +63,7 @@ async function problems(objects: Objects, pod = podWith(), wanted = WITH_TOKEN):
     expect.unreachable(),
   )
   expect(JSON.stringify(found)).not.toContain('planted')
-  return found.map(({ severity, text }) => `${severity}: ${text}`).join('\n')
+  return found.map(({ severity, message }) => `${severity}: ${message}`).join('\n')
 }
 
 it("accepts Plenum's settings, even with additions that do not change what is read", async () => {

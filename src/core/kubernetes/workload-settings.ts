@@ -169,7 +169,7 @@ function agentProblems(view: ContainerView, kwargs: Kwargs, wanted: RoleSettings
   if (differing.length > 0) return [outdated(differing)]
   const agent = findAgent(view, kwargs['url'])
   if (!('file' in agent)) return [agent]
-  return agentFileProblems(agent.file, wanted).map((one) => ({ ...one, text: `agent sidecar: ${one.text}` }))
+  return agentFileProblems(agent.file, wanted).map((one) => ({ ...one, message: `agent sidecar: ${one.message}` }))
 }
 
 /** An agent with outdated settings may still answer from its cache. */
@@ -213,7 +213,7 @@ async function readKwargs(
     if (file?.kind !== 'text')
       return {
         severity: 'warning',
-        text: `cannot tell the container's role from ${given.from}`,
+        message: `cannot tell the container's role from ${given.from}`,
         hint: undefined,
       }
     text = file.text
@@ -225,6 +225,6 @@ async function readKwargs(
 const createSecrets = (): string =>
   `run ${plenum('airflow config helm')} (or \`patch\`) to print the commands that create or update the Secrets`
 
-function error(text: string, hint = upgradeHint()): ReleaseProblem {
-  return { severity: 'error', text, hint }
+function error(message: string, hint = upgradeHint()): ReleaseProblem {
+  return { severity: 'error', message, hint }
 }

@@ -27,7 +27,7 @@ import { plenum } from '../../base/findings/command-line.ts'
  * listed projects and revokes every other role.
  */
 export type AccessChange =
-  | { readonly kind: 'add' | 'change'; readonly right: PersonRole; readonly projects: readonly string[] | 'all' }
+  | { readonly kind: 'add' | 'change'; readonly role: PersonRole; readonly projects: readonly string[] | 'all' }
   | { readonly kind: 'remove' }
 
 export interface PolicyChange {
@@ -74,8 +74,8 @@ export function describePolicies(hub: PeopleHub, who: string, { given, taken }: 
   ]
 }
 
-export function describeGrant({ right, project }: Grant): string {
-  return `${right} in ${project ?? 'all projects'}`
+export function describeGrant({ role, project }: Grant): string {
+  return `${role} in ${project ?? 'all projects'}`
 }
 
 export function grantNamed(hub: PeopleHub, policy: string): Grant | undefined {
@@ -106,13 +106,13 @@ export function accessConflictError(who: string): CommandError {
 
 export function requestedGrants(hub: PeopleHub, change: AccessChange): Grant[] {
   if (change.kind === 'remove') return []
-  const { right, projects } = change
-  if (projects === 'all') return [{ right }]
+  const { role, projects } = change
+  if (projects === 'all') return [{ role }]
   if (projects.length === 0) {
     const hint = `add --all-projects, or --project with one of: ${hub.projects.map(({ name }) => name).join(', ')}`
     throw usageError('no project specified for the role', hint)
   }
-  return [...new Set(projects)].map((project) => ({ right, project }))
+  return [...new Set(projects)].map((project) => ({ role, project }))
 }
 
 async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant: Grant): Promise<void> {
@@ -124,7 +124,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
     })
   if (!isMarkedPolicy(hub, text)) throw foreignResourceError(`policy ${name}`)
   if (grant.project === undefined || (hub.projects.length === 1 && text.includes(ANY_ID))) return
-  const lacksShared = ['read', 'edit'].includes(grant.right) && sharedEntriesOf(hub) === undefined
+  const lacksShared = ['read', 'edit'].includes(grant.role) && sharedEntriesOf(hub) === undefined
   const uncovered = [
     ...(singlePathsOf(hub, grant.project) === undefined
       ? [`entries of project ${grant.project} that are outside its folders and lack its ID prefix`]

@@ -64,7 +64,6 @@ export function planDocument(plan: Plan): Readonly<Record<string, Json>> {
     })),
     blocked: plan.blocked.map((blocked) => ({
       ...thing(blocked),
-      text: blocked.text,
       message: blocked.text,
       hint: blocked.hint,
     })),

@@ -58,8 +58,8 @@ function adviceFor(
   const found: Observation[] = []
   const warn = (code: string, advice: Pick<Observation, 'message' | 'hint' | 'subject'>): void =>
     void found.push({ code, state: 'warning', workload, ...advice })
-  for (const { text, hint } of lostOptionCauses(answer))
-    found.push({ code: 'airflow-option', state: 'problem', workload, message: text, hint })
+  for (const { message, hint } of lostOptionCauses(answer))
+    found.push({ code: 'airflow-option', state: 'problem', workload, message, hint })
   const when = answer.backend.isGuarded ? 'if the entry is removed from Vault' : 'whenever Vault is unavailable'
   if (answer.hiddenRows?.length) for (const subject of hidden) warn('airflow-fallback', { ...hiddenRow(), subject })
   for (const lookup of lookups) {

@@ -4,7 +4,7 @@ import { usualHint } from './hints.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Cause {
-  readonly text: string
+  readonly message: string
   readonly hint: string
 }
 
@@ -13,12 +13,12 @@ export function causesOf(asked: BackendInfo, settings: string): readonly Cause[]
   const { name, isVault, backendFrom = "Airflow's configuration", kwargsFrom = "Airflow's configuration" } = asked
   const startWith = `start Airflow with ${settings}`
   if (name === undefined)
-    return [{ text: 'no secrets backend is configured', hint: `${startWith}. ${usualHint('recreate')}` }]
+    return [{ message: 'no secrets backend is configured', hint: `${startWith}. ${usualHint('recreate')}` }]
   if (!isVault) {
-    const text = `${backendFrom} selects the secrets backend ${name} instead of VaultBackend`
+    const message = `${backendFrom} selects the secrets backend ${name} instead of VaultBackend`
     return [
       {
-        text,
+        message,
         hint: `import its secrets with ${plenum('import backend')}, remove the setting that selects this backend, and ${startWith}`,
       },
     ]
@@ -27,17 +27,17 @@ export function causesOf(asked: BackendInfo, settings: string): readonly Cause[]
   const causes: Cause[] = []
   if (differing.length > 0)
     causes.push({
-      text: `these backend kwargs in ${kwargsFrom} differ from the ones that Plenum generated: ${differing.join(', ')}`,
+      message: `these backend kwargs in ${kwargsFrom} differ from the ones that Plenum generated: ${differing.join(', ')}`,
       hint: `remove the custom backend kwargs, and ${startWith}`,
     })
   if (proxy !== undefined)
     causes.push({
-      text: `${proxy} routes Airflow's requests for ${host} through a proxy`,
+      message: `${proxy} routes Airflow's requests for ${host} through a proxy`,
       hint: `add ${host} to NO_PROXY for Airflow`,
     })
   if (variables.length > 0)
     causes.push({
-      text: `some backend kwargs are not set, so the secrets backend falls back to the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
+      message: `some backend kwargs are not set, so the secrets backend falls back to the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
       hint: "check that each value is correct for this Vault, or unset it in Airflow's environment",
     })
   return causes
@@ -49,7 +49,7 @@ export function causesOf(asked: BackendInfo, settings: string): readonly Cause[]
  */
 export function lostOptionCauses({ lostOptions }: Answered): readonly Cause[] {
   return lostOptions.map((setting) => ({
-    text: `${setting} refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value`,
+    message: `${setting} refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value`,
     hint: 'map the option to its secret under airflow.options in plenum.yaml, and remove the `_secret` setting from Airflow',
   }))
 }
@@ -59,7 +59,7 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
   const vault = address === undefined ? 'Vault' : `Vault at ${address}`
   const route = `check that Vault (or ${plenum('agent')}) is running, and that this address (airflow_address in plenum.yaml) works from Airflow's network`
   const seeError = 'run `airflow config get-value secrets backend` there to see the error'
-  const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {
+  const explanations: Readonly<Record<ProbeFailure['cause'], readonly [message: string, hint: string]>> = {
     dns: [`the host name of ${vault} does not resolve`, route],
     refused: [`the connection to ${vault} was refused`, route],
     timeout: [`the request to ${vault} timed out`, route],
@@ -109,6 +109,6 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
       error === 'PermissionError' ? `check that airflow.cfg is readable there, or ${seeError}` : seeError,
     ],
   }
-  const [text, hint] = explanations[cause]
-  return { text, hint }
+  const [message, hint] = explanations[cause]
+  return { message, hint }
 }

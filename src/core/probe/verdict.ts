@@ -24,7 +24,7 @@ type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Verdict = Pick<CheckResult, 'state' | 'cause' | 'message' | 'hint'>
 
 const noEntry = (): Cause => ({
-  text: 'Vault has no usable entry',
+  message: 'Vault has no usable entry',
   hint: `give it a value in Vault; ${plenum('history')} shows whether it was removed or revoked`,
 })
 const printedSettings = (): string => `the settings that ${plenum('airflow config')} prints`
@@ -85,12 +85,12 @@ export function lookupChecks(
 
 function startupProblems({ workload: { name }, answer }: Probed): Observation[] {
   if (answer.kind !== 'broken') return []
-  const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+  const { message: cause, hint } = explainFailure(answer.failure, answer.kwargsFrom)
   // These may be faults of the way in, such as another user or interpreter than Airflow's.
   const isUnasked = answer.failure.cause === 'no-airflow' || answer.failure.cause === 'startup'
   const { state, message } = isUnasked
-    ? notChecked(text, hint)
-    : problem(`Airflow cannot read from Vault: ${text}`, hint)
+    ? notChecked(cause, hint)
+    : problem(`Airflow cannot read from Vault: ${cause}`, hint)
   return [{ code: VERDICT, workload: name, state, message, hint }]
 }
 
@@ -192,10 +192,10 @@ function judgeValue(
     )
   }
   if (failure === undefined) return undefined
-  const { text, hint } = explainFailure(failure)
+  const { message, hint } = explainFailure(failure)
   // Each task's rejected login counts towards a lockout of the role, which the API server may use too.
   const state = failure.cause === 'login' ? 'problem' : 'warning'
-  return { state, message: `tasks get Vault's value only through the API server: ${text}`, hint }
+  return { state, message: `tasks get Vault's value only through the API server: ${message}`, hint }
 }
 
 function isOwnVault(target: Deployment['target'], address: string, namespace: string): boolean {
@@ -237,8 +237,8 @@ function judgeMiss(lookup: LookupFinding, result: LookupResult, answer: Workload
   const effect =
     result.delivery === 'old' ? 'a running Airflow process keeps its value, but a new one gets none' : ofNew
   return {
-    ...problem(`${effect}: ${cause.text}`, cause.hint),
-    cause: cause.text === noEntry().text ? 'no-entry' : undefined,
+    ...problem(`${effect}: ${cause.message}`, cause.hint),
+    cause: cause.message === noEntry().message ? 'no-entry' : undefined,
   }
 }
 
@@ -251,30 +251,32 @@ function causeOfMiss(
   if (failure !== undefined) {
     const cause = explainFailure(failure, backend.kwargsFrom)
     const isProxied = setting !== undefined && backend.proxy !== undefined && failure.address !== undefined
-    return isProxied ? { text: `${cause.text}, and ${setting.text}`, hint: `${setting.hint}, or ${cause.hint}` } : cause
+    return isProxied
+      ? { message: `${cause.message}, and ${setting.message}`, hint: `${setting.hint}, or ${cause.hint}` }
+      : cause
   }
   if (!backend.isVault && setting !== undefined)
     return provider === undefined
-      ? { ...setting, text: `${setting.text}, and the HashiCorp provider is not installed` }
+      ? { ...setting, message: `${setting.message}, and the HashiCorp provider is not installed` }
       : setting
   if (delivery === 'unloaded')
     return {
-      text: 'Airflow did not load the module that sets the variables under env_vars',
+      message: 'Airflow did not load the module that sets the variables under env_vars',
       hint: usualHint('unloaded'),
     }
   if (delivery === 'unlisted')
     return {
-      text: "Airflow's list of the env_vars is outdated",
+      message: "Airflow's list of the env_vars is outdated",
       hint: usualHint('unlisted'),
     }
   if (outcome.kind === 'missing' || outcome.kind === 'lost') return noEntry()
   if (kind === 'option')
     return {
-      text: "the option's `_secret` setting is missing, overridden or wrong",
+      message: "the option's `_secret` setting is missing, overridden or wrong",
       hint: `remove any plain setting of the option, even an empty one in an env file, and ${compareHint()}`,
     }
   return {
-    text: `Vault at ${backend.host} has no entry at the backend's paths`,
+    message: `Vault at ${backend.host} has no entry at the backend's paths`,
     hint: `${compareHint()}. If Airflow reads through an agent, restart Airflow after that cache expires`,
   }
 }

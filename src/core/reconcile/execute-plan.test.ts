@@ -20,7 +20,7 @@ describe('the summary of results', () => {
   it('includes the reason for each change that was not applied, and any hint', () => {
     const { done, notDone, left } = summarizeResults(results, 1.4, false)
     expect(done).toEqual([{ action: 'create', address: 'variable:a' }])
-    expect(notDone.map(({ status, text }) => `${status}: ${text}`)).toEqual([
+    expect(notDone.map(({ status, message }) => `${status}: ${message}`)).toEqual([
       'drifted: somebody wrote it',
       'failed: 403',
       'skipped: the mount was not made',

@@ -135,8 +135,8 @@ export function summarizeResults(
   return { done, notDone, left: results.length - done.length - notDone.length, milliseconds: Math.round(milliseconds) }
 }
 
-function describeResult({ reason, error, status }: ChangeResult): Pick<NotDone, 'text' | 'hint'> {
-  if (error === undefined) return { text: reason ?? status, hint: undefined }
+function describeResult({ reason, error, status }: ChangeResult): Pick<NotDone, 'message' | 'hint'> {
+  if (error === undefined) return { message: reason ?? status, hint: undefined }
   const [problem] = describeFailure(error).problems
-  return { text: reason ?? problem?.message ?? error.message, hint: problem?.hint }
+  return { message: reason ?? problem?.message ?? error.message, hint: problem?.hint }
 }

@@ -73,7 +73,7 @@ export interface UpReport {
 export interface LeftAlone {
   /** For example `connection:project_trading_ibkr`. */
   readonly address: string
-  readonly text: string
+  readonly message: string
   readonly hint: string | undefined
 }
 
@@ -90,16 +90,16 @@ export function leftAloneOf(
   }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
 ): LeftAlone[] {
   return [
-    ...blocked.map(({ address, text, hint }) => ({ address, text, hint })),
+    ...blocked.map(({ address, text, hint }) => ({ address, message: text, hint })),
     ...drifted.map(({ address, reason, version, path, returns = [], held }) => {
-      if (reason === 'removal') return { address, text: held?.text ?? '', hint: held?.hint }
-      if (reason === 'goes-back') return { address, text: revertsText(returns), hint: revertsHint(returns) }
-      const text = `${path === undefined ? '' : `${path}: `}${DRIFT_LABELS[reason]}${version === 0 ? '' : ` (version ${version})`}`
-      return { address, text, hint: driftHint }
+      if (reason === 'removal') return { address, message: held?.text ?? '', hint: held?.hint }
+      if (reason === 'goes-back') return { address, message: revertsText(returns), hint: revertsHint(returns) }
+      const message = `${path === undefined ? '' : `${path}: `}${DRIFT_LABELS[reason]}${version === 0 ? '' : ` (version ${version})`}`
+      return { address, message, hint: driftHint }
     }),
     ...missing.map((address) => ({
       address,
-      text: 'is declared as external but does not exist in Vault',
+      message: 'is declared as external but does not exist in Vault',
       hint: restoreHints?.[address] ?? addHints?.[address] ?? missingHint,
     })),
   ]

@@ -30,7 +30,7 @@ export function checksOfInterpreter(real: RealReport | undefined): CheckResult[]
         ? []
         : { ...problem, subject: `${kind}:${id}`, message: `the real VaultBackend: ${difference}`, hint: null },
     ),
-    ...real.causes.map(({ text, hint }) => ({ ...problem, subject: null, message: text, hint })),
+    ...real.causes.map(({ message, hint }) => ({ ...problem, subject: null, message, hint })),
   ]
 }
 
@@ -38,12 +38,12 @@ const STATES = { error: 'problem', warning: 'warning', unchecked: 'not-checked' 
 
 export function checksOfRelease(release: ReleaseReport | undefined): CheckResult[] {
   if (release === undefined) return []
-  return release.findings.map(({ severity, kind, name, text, hint }) => ({
+  return release.findings.map(({ severity, kind, name, message, hint }) => ({
     code: 'verify-release',
     state: STATES[severity],
     subject: `${kind}:${name}`,
     evidence: `release ${release.name}`,
-    message: text,
+    message,
     hint: hint ?? null,
   }))
 }

@@ -103,7 +103,7 @@ async function askInterpreter(hub: OpenHub, order: ProbeOrder, { python, signal 
   if (answer.kind === 'broken') {
     const { failure, kwargsFrom } = answer
     const kwargs = kwargsFrom === undefined ? '' : ` (keyword arguments from ${kwargsFrom})`
-    throw brokenBackend(python, `${failure.error}${kwargs}: ${explainFailure(failure, kwargsFrom).text}`)
+    throw brokenBackend(python, `${failure.error}${kwargs}: ${explainFailure(failure, kwargsFrom).message}`)
   }
   if (findProgram(python, env) !== undefined) throw brokenBackend(python, answer.obstacle.message)
   throw new CommandError('python-not-started', `${python}: program not found`, { hint })

@@ -137,7 +137,12 @@ async function loginFindings(
   const token = await requestToken(options.kubectl, account, asPlatformLogin(first.login)?.audience)
   if (token.jwt === undefined)
     return [
-      { ...own, severity: 'unchecked', text: `team isolation was not tested: ${token.reason}`, hint: NO_ACCOUNT_TOKEN },
+      {
+        ...own,
+        severity: 'unchecked',
+        message: `team isolation was not tested: ${token.reason}`,
+        hint: NO_ACCOUNT_TOKEN,
+      },
     ]
   const findings: ReleaseFinding[] = []
   for (const { role } of logins) {
@@ -146,14 +151,14 @@ async function loginFindings(
       findings.push({
         ...own,
         severity: 'error',
-        text: `this account can log in as ${role.name} and read that team's entries`,
+        message: `this account can log in as ${role.name} and read that team's entries`,
         hint: `give each team's role dedicated service accounts. Run ${plenum('plan')} to see whether the role was changed in Vault`,
       })
     else if (!['vault-denied', 'vault-bad-request'].includes(refusal.code))
       findings.push({
         ...own,
         severity: 'unchecked',
-        text: `could not check whether role ${role.name} rejects this account: ${refusal.message}`,
+        message: `could not check whether role ${role.name} rejects this account: ${refusal.message}`,
         hint: undefined,
       })
   }

@@ -18,7 +18,7 @@ it.each([
 
 it('lists only the roles of this hub', () => {
   expect(of({ policies: ['plenum-quay-edit-cranes', 'plenum-dock-edit', 'plenum-dock-operator'] })).toMatchObject({
-    grants: [{ right: 'edit', project: 'cranes' }],
+    grants: [{ role: 'edit', project: 'cranes' }],
     privilege: undefined,
   })
   expect(of({ policies: ['plenum-quay-operator'] }).privilege).toBe('operator')

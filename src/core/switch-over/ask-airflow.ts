@@ -44,8 +44,8 @@ export async function askForValues(
     const answer = await withStep(observer, `ask ${name}`, () => ask(workload, question, seal, signal))
     if (answer.kind === 'unasked') gaps.push({ ...answer.obstacle, isBlocking: isRunning })
     else if (answer.kind === 'broken') {
-      const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
-      gaps.push({ message: `${name}: ${text}`, hint, isBlocking: isRunning })
+      const { message, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+      gaps.push({ message: `${name}: ${message}`, hint, isBlocking: isRunning })
     } else {
       const end = END.parse(answer.records.find(({ kind }) => kind === 'today-end'))
       ends.push(end)

@@ -127,9 +127,7 @@ export function verifyDocument({ provider, role, lookups, isolation, values = []
     isolation: {
       checks: isolation.length,
       problems: isolation.flatMap(({ role, expected, request, problem }) =>
-        problem === undefined
-          ? []
-          : [{ role, expected, request, text: problem.text, message: problem.text, hint: problem.hint ?? null }],
+        problem === undefined ? [] : [{ role, expected, request, message: problem.text, hint: problem.hint ?? null }],
       ),
     },
     ...(values.length === 0 ? {} : { values: values.map((one) => ({ ...one })) }),
@@ -145,7 +143,7 @@ function outcomeDocument(outcome: LookupOutcome): Json {
     case 'lost':
       return { kind: 'lost', reason: outcome.reason }
     case 'failed':
-      return { kind: 'failed', text: outcome.text, message: outcome.text }
+      return { kind: 'failed', message: outcome.text }
     case 'denied':
       return { kind: 'denied' }
     case 'untried':

@@ -65,7 +65,7 @@ export function staleContainers(open: OpenHub, containers: InspectedContainer[] 
 export async function restartStaleContainers(
   open: OpenHub,
   { observer, signal }: OperationOptions,
-): Promise<{ restarted: string[]; leftAlone: Record<'address' | 'text' | 'hint', string>[] }> {
+): Promise<{ restarted: string[]; leftAlone: Record<'address' | 'message' | 'hint', string>[] }> {
   const containers = await findCheckoutContainers(open, signal)
   const stale = staleContainers(open, containers)
   const moved = describeLeftBehind(open, orUnavailable(containers))
@@ -82,7 +82,7 @@ export async function restartStaleContainers(
     .filter(({ failure }) => failure !== undefined)
     .map(({ service, failure }) => ({
       address: `container:${service}`,
-      text: `mounts an earlier credential folder and could not be restarted: ${failure}`,
+      message: `mounts an earlier credential folder and could not be restarted: ${failure}`,
       hint: 'run `docker compose up -d --force-recreate`',
     }))
   return { restarted: done.flatMap(({ service, action }) => (action === 'restart' ? service : [])), leftAlone }

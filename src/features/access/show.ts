@@ -18,7 +18,7 @@ export interface AccessShown {
     readonly kind: string
     readonly name: string
     readonly policies: readonly string[]
-    readonly entries: readonly { kind: string; id: string; right: EntryPermission; policies: readonly string[] }[]
+    readonly entries: readonly { kind: string; id: string; permission: EntryPermission; policies: readonly string[] }[]
   }[]
   /** Vault paths that could not be read or evaluated. */
   readonly unseen: readonly string[]

@@ -45,7 +45,7 @@ export interface CertificateOptions extends ProcessEnvOptions, PreviewOptions {
 
 export interface RenewedCertificates {
   /** The nodes that are up to date: each serves the certificate that is stored in its folder, or a newer one. */
-  readonly nodes: { readonly name: string; readonly renewed: boolean; readonly ends: string }[]
+  readonly nodes: { readonly name: string; readonly renewed: boolean; readonly expiresAt: string }[]
   readonly problems: Problem[]
 }
 
@@ -78,7 +78,7 @@ async function renewNode(
   const file = join(home, 'node.pem')
   const own = force ? undefined : renewedByNode(served, file)
   if (own !== undefined) {
-    nodes.push({ name, renewed: false, ends: new Date(own.expiresAt).toISOString() })
+    nodes.push({ name, renewed: false, expiresAt: new Date(own.expiresAt).toISOString() })
     return
   }
   const files = { certificate: file, key: join(home, 'node.key') }
@@ -121,7 +121,7 @@ async function renewNode(
     if (!(await waitUntil({ waitMs: wait, intervalMs: 200, signal }, isServed)))
       throw new CommandError(code, message, { hint: "check the node's log; the remaining nodes were not changed" })
   }
-  nodes.push({ name, renewed: !isSame(served, certificate), ends: expiryOf(certificate) })
+  nodes.push({ name, renewed: !isSame(served, certificate), expiresAt: expiryOf(certificate) })
   problems.push(...expiryProblems(folder, node, certificate))
 }
 

@@ -40,10 +40,10 @@ export interface Verdict {
   /** `unknown` means that the user's token lacks the permissions to check the lookup. */
   readonly outcome: 'found' | 'not-found' | 'unknown'
   readonly reason: string | null
-  readonly mend: string | null
+  readonly hint: string | null
 }
 
-export const FOUND: Verdict = { outcome: 'found', reason: null, mend: null }
+export const FOUND: Verdict = { outcome: 'found', reason: null, hint: null }
 
 export interface Trace {
   readonly steps: readonly LookupStep[]
@@ -198,14 +198,14 @@ async function traceReads(
       const flaw =
         malformed ?? (isCopy ? await differenceFromOriginal(session, asked, lookup, outcome.digests) : undefined)
       return flaw
-        ? end({ ...FOUND, reason: flaw.text, mend: flaw.hint }, parsed, unusable(flaw.text))
+        ? end({ ...FOUND, reason: flaw.text, hint: flaw.hint }, parsed, unusable(flaw.text))
         : end(FOUND, parsed)
     }
     case 'lost': {
       const text = visible(outcome.reason)
       if (kind === 'env') return end(whyAbsent(session, asked), { step, status: 'failed', text })
-      const mend = `fix it with ${plenum(`edit ${nameOf(session, { kind, id })}`)}`
-      return end(fails(`the entry exists in Vault, but ${text}`, mend), { step, status: 'failed', text })
+      const hint = `fix it with ${plenum(`edit ${nameOf(session, { kind, id })}`)}`
+      return end(fails(`the entry exists in Vault, but ${text}`, hint), { step, status: 'failed', text })
     }
     case 'failed':
       return end({ ...FOUND, reason: outcome.text }, unusable(outcome.text))
@@ -250,7 +250,7 @@ function whyHidden(session: Session, asked: LookupRequest): Verdict {
   return {
     outcome: 'unknown',
     reason: 'your token cannot access all the paths that Airflow checks',
-    mend: `ask someone with the \`operator\` role to check the entry, or run ${plenum(`add ${kind} ${id}`)} if it does not exist yet`,
+    hint: `ask someone with the \`operator\` role to check the entry, or run ${plenum(`add ${kind} ${id}`)} if it does not exist yet`,
   }
 }
 
@@ -302,6 +302,6 @@ function whyAbsent(session: Session, { kind, id, entry, near, role, isKindGiven,
   )
 }
 
-export function fails(reason: string, mend: string | undefined): Verdict {
-  return { outcome: 'not-found', reason, mend: mend ?? null }
+export function fails(reason: string, hint: string | undefined): Verdict {
+  return { outcome: 'not-found', reason, hint: hint ?? null }
 }

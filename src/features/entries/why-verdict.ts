@@ -68,11 +68,11 @@ export function verdictHere({ verdict, refusal }: Trace, isConfirmed: boolean): 
 export function verdictOf(here: Verdict, checks: readonly CheckResult[]): Verdict {
   const problems = checks.filter(({ state }) => state === 'problem')
   const problem = problems.find(({ code }) => code === VERDICT) ?? problems[0]
-  if (problem?.cause === 'no-policy') return { outcome: 'found', reason: describeCheck(problem), mend: problem.hint }
+  if (problem?.cause === 'no-policy') return { outcome: 'found', reason: describeCheck(problem), hint: problem.hint }
   if (problem === undefined || here.outcome === 'not-found') return here
   return {
     outcome: problem.code === VERDICT ? 'not-found' : here.outcome,
     reason: describeCheck(problem),
-    mend: problem.hint,
+    hint: problem.hint,
   }
 }

@@ -80,7 +80,7 @@ export const otherTeams = (): CheckResult => ({
 const RATE_LIMITED: Verdict = {
   outcome: 'unknown',
   reason: "Vault rejected the request because of a rate limit quota, which may also affect Airflow's reads",
-  mend: 'try again later, or raise the quota',
+  hint: 'try again later, or raise the quota',
 }
 
 /**
@@ -249,7 +249,7 @@ function evidenceOfError(hub: OpenHub, error: unknown, kind: LookupRequest['kind
   }
 }
 
-function checkOf({ outcome, reason, mend }: Verdict, subject: string): CheckResult {
+function checkOf({ outcome, reason, hint }: Verdict, subject: string): CheckResult {
   const state = outcome === 'unknown' ? 'not-checked' : reason === null ? 'ok' : 'problem'
   return {
     code: 'verify-lookup',
@@ -257,7 +257,7 @@ function checkOf({ outcome, reason, mend }: Verdict, subject: string): CheckResu
     subject,
     evidence: THIS_MACHINE,
     message: reason ?? 'the entry is in Vault',
-    hint: mend,
+    hint,
   }
 }
 

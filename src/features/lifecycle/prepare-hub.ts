@@ -147,7 +147,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
       ...reads,
       plan,
     })
-  const { message: text, hint } = unfinishedRestore()
+  const { message, hint } = unfinishedRestore()
   const data =
     endpoint.kind === 'remote' ? undefined : endpoint.kind === 'embedded' ? hub.run.home : findServiceStore(hub)?.data
   const to = airflowCredentialsDir(hub)
@@ -168,8 +168,8 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
     leftAlone: [
       ...leftAloneOf(plan, { missingHint: externalHint(hub.hub, hub.environment) }),
       ...[...kept].map((address) => ({ address, ...keptEntry() })),
-      ...undelivered.map((one) => ({ address: `container:${one.service}`, text: one.text, hint: undefined })),
-      ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : []),
+      ...undelivered.map((one) => ({ address: `container:${one.service}`, message: one.text, hint: undefined })),
+      ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', message, hint }] : []),
     ],
     missing: plan.missing.filter((address) => plan.restoreHints?.[address] === undefined),
     credentials,
@@ -201,7 +201,7 @@ export async function prepareOwnHub(open: OpenHub, options: PlanningOptions): Pr
 }
 
 const keptEntry = () => ({
-  text: 'is no longer declared, but is still in Vault',
+  message: 'is no longer declared, but is still in Vault',
   hint: `run ${plenum('apply')} to delete it`,
 })
 

@@ -145,8 +145,8 @@ function requireReader({ hub }: OpenHub, identity: Identity, project: string | u
   throw new CommandError('entry-denied', text, { hint })
 }
 
-function readsValues({ right }: Grant): boolean {
-  return right === 'read' || right === 'edit'
+function readsValues({ role }: Grant): boolean {
+  return role === 'read' || role === 'edit'
 }
 
 async function teamOf(open: OpenHub, { project, signal }: RunOptions): Promise<string | undefined> {

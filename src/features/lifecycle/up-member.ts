@@ -36,7 +36,7 @@ export async function bringUpAsMember(
   const { client, endpoint, signal } = session
   await requireCurrentCheckout(session)
   const grants = await readGrants(session)
-  const edited = grants.filter(({ right }) => right === 'edit').map(({ project }) => project)
+  const edited = grants.filter(({ role }) => role === 'edit').map(({ project }) => project)
   // The report says once what this login cannot check.
   const observer: Observer = {
     person: session.observer.person,
@@ -73,7 +73,7 @@ export async function bringUpAsMember(
     applied.push(result.applied)
     leftAlone.push(
       ...leftAloneOf({ ...result.plan, missing: [] }),
-      ...result.denied.map(({ address }) => ({ address, text: 'is not applied', hint })),
+      ...result.denied.map(({ address }) => ({ address, message: 'is not applied', hint })),
     )
   }
   const checks = resultsOf(await measure(session, { checks: ['entries', 'values'], isTeammate: true }))

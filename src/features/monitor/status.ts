@@ -166,7 +166,7 @@ async function findNotSetUp({ client, mount, target, signal }: Session): Promise
 
 function describeLogin(identity: Identity): string {
   const { grants, source, expiresAt } = identity
-  const roles = grants.map(({ right, project = 'all projects' }) => `${right} in ${project}`)
+  const roles = grants.map(({ role, project = 'all projects' }) => `${role} in ${project}`)
   // Do not show an expiry if every command logs in again automatically.
   const isRepeated = source === 'embedded' || (identity.method === 'approle' && source === 'auth')
   const expiry = expiresAt === undefined || isRepeated ? '' : `, expires in ${spanText(secondsUntil(expiresAt))}`

@@ -231,7 +231,7 @@ async function setUp(to: Side, approved: readonly Change[]): Promise<void> {
   if (first !== undefined)
     throw new CommandError(
       'promotion-unfinished',
-      `no entries were promoted, because ${first.address} could not be created: ${first.text}`,
+      `no entries were promoted, because ${first.address} could not be created: ${first.message}`,
       {
         hint: first.hint ?? 'run the command again',
       },

@@ -55,7 +55,7 @@ function doubtOf(role: Role, subjects: readonly string[], answer: WorkloadAnswer
   const [failure] = CONTROLS.flatMap((one) => results.get(subjectOf(one))?.failure ?? [])
   if (failure !== undefined)
     return {
-      message: `${workload} cannot look up other entries either: ${explainFailure(failure).text}`,
+      message: `${workload} cannot look up other entries either: ${explainFailure(failure).message}`,
       hint: `make sure that Airflow can log in, and ${hint}`,
     }
   const open = subjects.filter((one) => results.get(one)?.failure?.cause !== 'denied')

@@ -80,9 +80,9 @@ export function needsAction({ status, cause }: LoginCheck): boolean {
   return status !== 'works' && cause !== 'no-provider' && cause !== 'by-hand'
 }
 
-type Result = Pick<LoginCheck, 'status' | 'cause' | 'reason' | 'fix'>
+type Result = Pick<LoginCheck, 'status' | 'cause' | 'reason' | 'hint'>
 
-const WORKS: Result = { status: 'works', cause: null, reason: null, fix: null }
+const WORKS: Result = { status: 'works', cause: null, reason: null, hint: null }
 
 async function checkOne(
   session: Session & PreviewOptions,
@@ -95,7 +95,7 @@ async function checkOne(
       status: 'untested',
       cause: 'no-provider',
       reason: 'a `by: generate` rule has no database or service to test against',
-      fix: null,
+      hint: null,
     }
   const subject = await readSubject(session, `${declared.kind}:${declared.id}`)
   const { entry } = subject
@@ -105,14 +105,14 @@ async function checkOne(
   if (isManual && !tested && (isRoutine || declared.test === undefined)) return byHand(entry, name)
   const before = loginStateOf(entry, subject.rule, null)
   if (isRoutine && mayLockAccount({ by, login: before }))
-    return { status: 'stale', cause: null, reason: NOT_REPEATED, fix: staleFix(name, subject.rule) }
+    return { status: 'stale', cause: null, reason: NOT_REPEATED, hint: staleFix(name, subject.rule) }
   if (session.preview !== undefined) {
     session.preview(
       isManual && tested
         ? `record that ${titleOf(entry)} works`
         : `test ${titleOf(entry)} against its database or service and record the result`,
     )
-    return { status: 'untested', cause: null, reason: null, fix: null }
+    return { status: 'untested', cause: null, reason: null, hint: null }
   }
   let result: Result
   try {
@@ -126,11 +126,11 @@ async function checkOne(
     result = expiry === undefined ? WORKS : await checkExpiry(session, subject, expiry)
   } catch (error) {
     if (!(error instanceof RejectedError)) throw error
-    const fix =
+    const hint =
       error instanceof BlockedError
         ? `${error.fix}, then run ${plenum(`rotate --check ${name}`)}`
         : staleFix(name, subject.rule)
-    result = { status: 'stale', cause: null, reason: error.message, fix }
+    result = { status: 'stale', cause: null, reason: error.message, hint }
   }
   try {
     await recordLogin(session, entry, result.status)
@@ -157,7 +157,7 @@ async function checkExpiry(session: Session, { entry, rule }: Subject, { at, set
     status: 'expiring',
     cause: null,
     reason: `its password expires on ${new Date(at).toISOString().slice(0, 10)} (${setting})${isPlanned ? ', before the next rotation' : ''}`,
-    fix: expiringFix(nameOf(session, entry)),
+    hint: expiringFix(nameOf(session, entry)),
   }
 }
 
@@ -165,22 +165,22 @@ function byHand({ stored, declared }: Entry, name: string): Result {
   const why = declared?.rotate?.by === 'snowflake' ? 'it still logs in with a password' : 'it is rotated manually'
   const mark = readLoginMark(stored?.customMetadata ?? {})
   return mark === undefined || (mark.state === 'works' && mark.version === stored?.currentVersion)
-    ? { status: 'untested', cause: 'by-hand', reason: why, fix: null }
+    ? { status: 'untested', cause: 'by-hand', reason: why, hint: null }
     : {
         status: 'untested',
         cause: 'unconfirmed',
         reason: `${why}, and was changed or restored after its last rotation or test`,
-        fix: untestedFix(name, { by: 'hand' }),
+        hint: untestedFix(name, { by: 'hand' }),
       }
 }
 
 function notTested(error: unknown): Result {
   if (error instanceof ProviderError)
-    return { status: 'untested', cause: 'unreachable', reason: error.message, fix: null }
+    return { status: 'untested', cause: 'unreachable', reason: error.message, hint: null }
   const [problem] = describeFailure(error).problems
   if (problem === undefined || problem.code === 'internal') throw error
   const cause = problem.code.endsWith('-denied') ? 'denied' : 'unreadable'
-  return { status: 'untested', cause, reason: problem.message, fix: problem.hint ?? null }
+  return { status: 'untested', cause, reason: problem.message, hint: problem.hint ?? null }
 }
 
 async function selectRotatedEntries(

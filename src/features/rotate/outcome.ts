@@ -14,7 +14,7 @@ export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | '
    */
   readonly cause: 'no-provider' | 'by-hand' | 'unconfirmed' | 'unreachable' | 'denied' | 'unreadable' | null
   readonly reason: string | null
-  readonly fix: string | null
+  readonly hint: string | null
 }
 
 export interface RotateOptions extends EntryOptions, PreviewOptions {

@@ -265,13 +265,13 @@ function recordUnanswered(
     run.checks.push(gapOf(workload, answer))
     return
   }
-  const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
-  const outcome = outcomeOf('airflow', failed('lookup', `Airflow cannot read from Vault: ${text}`, hint))
+  const { message, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+  const outcome = outcomeOf('airflow', failed('lookup', `Airflow cannot read from Vault: ${message}`, hint))
   for (const one of planned) record(workload, one, outcome)
 }
 
 function gapOf({ name }: Workload, answer: Exclude<ProbeAnswer, Answered>): CheckResult {
   if (answer.kind === 'unasked') return checkOfObstacle(answer.obstacle)
-  const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
-  return notChecked(`${text} (${name})`, hint)
+  const { message, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+  return notChecked(`${message} (${name})`, hint)
 }

@@ -110,7 +110,7 @@ function rewrite(session: Session, approved: Plan): Promise<void> {
     const [failed] = (await executePlan(session, plan, accessOnly(session))).notDone
     session.signal.throwIfAborted()
     if (failed !== undefined)
-      throw new CommandError('upgrade-unfinished', `cannot write ${failed.address}: ${failed.text}`, {
+      throw new CommandError('upgrade-unfinished', `cannot write ${failed.address}: ${failed.message}`, {
         hint: failed.hint,
       })
     await recordEnvironment(session)

@@ -191,7 +191,7 @@ export function grantPolicies(
 }
 
 export function grantPolicyText(hub: Hub, grant: Grant, confinedTo?: HubAccess['confinedTo'], anyId = false): string {
-  const purpose = `people who may ${grant.right} ${grant.project ?? 'all projects'}`
+  const purpose = `people who may ${grant.role} ${grant.project ?? 'all projects'}`
   const rules = [...grantRules(hub, grant), ...(anyId ? anyIdRules(hub, grant) : [])]
   return markedPolicy(hub, purpose, confine(hub, confinedTo, rules))
 }

@@ -35,19 +35,18 @@ export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
 
 /** A user role on one project, or on the whole hub if `project` is omitted. */
 export interface Grant {
-  /** The role. The property is called `right` in the public API and in `--json` output. */
-  readonly right: PersonRole
+  readonly role: PersonRole
   readonly project?: string | undefined
 }
 
 export function grantsOf({ projects }: PeopleHub): Grant[] {
   return [undefined, ...projects.map(({ name }) => name)].flatMap((project) =>
-    PERSON_ROLES.map((right) => ({ right, project })),
+    PERSON_ROLES.map((role) => ({ role, project })),
   )
 }
 
-export function grantPolicy(hub: PeopleHub, { right, project }: Grant): string {
-  return `${namePrefix(hub)}${right}${project === undefined ? '' : `-${vaultNameOf(hub, project)}`}`
+export function grantPolicy(hub: PeopleHub, { role, project }: Grant): string {
+  return `${namePrefix(hub)}${role}${project === undefined ? '' : `-${vaultNameOf(hub, project)}`}`
 }
 
 /**
@@ -136,9 +135,9 @@ export function singlePathsOf(hub: PeopleHub, project: string): string[] | undef
   return paths.length > MAX_SINGLE_PATHS ? undefined : paths.sort()
 }
 
-export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
+export function grantRules(hub: Hub, { role, project }: Grant): PolicyRule[] {
   const { vault } = hub
-  const permissions = entryPermissionsOf(right)
+  const permissions = entryPermissionsOf(role)
   const prefix = namePrefix(hub)
   const projects: PolicyRule = {
     path: { exact: `${vault.mount}/metadata/${catalogFolder(hub.name)}` },
@@ -146,10 +145,10 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     why: 'names of the projects',
   }
   const records =
-    right === 'replace' || right === 'edit'
-      ? [...changeListRules(hub, project), ...(right === 'edit' ? applierRecordRules : writerRecordRules)(hub, project)]
+    role === 'replace' || role === 'edit'
+      ? [...changeListRules(hub, project), ...(role === 'edit' ? applierRecordRules : writerRecordRules)(hub, project)]
       : readerRecordRules(hub)
-  if (right === 'edit')
+  if (role === 'edit')
     records.push(...(project === undefined ? revokedRules(hub) : revokedRulesOfProject(hub, project)))
   if (project === undefined) {
     return [
@@ -161,7 +160,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       },
       ...entryRules(vault.mount, foldersOf(hub), permissions),
       ...accessRules(hub),
-      ...sharedRules(hub, { right }),
+      ...sharedRules(hub, { role }),
       ...records,
     ]
   }
@@ -185,7 +184,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       `${POLICIES}/${prefix}${isApart ? `team-${vaultNameOf(hub, project)}` : 'airflow'}`,
       'what Airflow may read',
     ),
-    ...sharedRules(hub, { right, project }),
+    ...sharedRules(hub, { role, project }),
     ...records,
   ]
 }
@@ -193,9 +192,9 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
 export const ANY_ID = 'any ID, while the hub has one project'
 
 /** Returns the rules that extend a project's role to all connections and variables. */
-export function anyIdRules({ vault }: Hub, { right, project }: Grant): PolicyRule[] {
+export function anyIdRules({ vault }: Hub, { role, project }: Grant): PolicyRule[] {
   const folders = project === undefined ? [] : [vault.connections, vault.variables]
-  return entryRules(vault.mount, folders, entryPermissionsOf(right)).map((rule) => ({ ...rule, why: ANY_ID }))
+  return entryRules(vault.mount, folders, entryPermissionsOf(role)).map((rule) => ({ ...rule, why: ANY_ID }))
 }
 
 export function withoutAnyIdRules(text: string): string {
@@ -218,8 +217,8 @@ export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entri
  * override write access that a user has through another role. To prevent that, roles with write access repeat the same
  * patterns.
  */
-function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
-  const onOwn = entryPermissionsOf(right)
+function sharedRules(hub: Hub, { role, project }: Grant): PolicyRule[] {
+  const onOwn = entryPermissionsOf(role)
   const onData = onOwn.find(({ api }) => api === 'data')?.capabilities ?? []
   const rules = (pattern: (start: string) => PolicyRule['path'], owner?: string): PolicyRule[] => {
     const isOwn = project === undefined || project === owner

@@ -104,7 +104,7 @@ const reportOf = ({ folder }: Review) =>
 
 beforeAll(async () => {
   hub = await new TeamsHub().declare().up()
-  await changePerson(hub.open(), 'writer', { kind: 'add', right: 'replace', projects: ['trading'] }, agreeing())
+  await changePerson(hub.open(), 'writer', { kind: 'add', role: 'replace', projects: ['trading'] }, agreeing())
   await post('sys/auth/staff', { type: 'userpass' })
   await grant()
 })
@@ -114,12 +114,14 @@ it('shows who can access an entry or its copy, what a role can access, and what 
   const token = await tokenOf(hub, `${own}operator`)
   const show = (name: string) => hub.withToken(token, () => showAccess(hub.open(), name, agreeing()))
   const { holders, unseen } = await show('prices')
-  const permissions = Object.fromEntries(holders.map(({ name, entries }) => [name.replace(own, ''), entries[0]?.right]))
+  const permissions = Object.fromEntries(
+    holders.map(({ name, entries }) => [name.replace(own, ''), entries[0]?.permission]),
+  )
   expect(permissions).toMatchObject({ operator: 'change', 'team-analytics': 'read', writer: 'replace' })
   expect(permissions).not.toHaveProperty('project-analytics')
   expect(unseen).toContain('auth/staff/users')
   expect((await show('project-trading')).holders).toMatchObject([
-    { entries: [{ kind: 'secret', right: 'read', policies: [`${own}project-trading`] }] },
+    { entries: [{ kind: 'secret', permission: 'read', policies: [`${own}project-trading`] }] },
   ])
   await expect(show('nobody')).rejects.toMatchObject({ code: 'access-name-unknown' })
 })

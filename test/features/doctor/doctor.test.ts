@@ -233,8 +233,8 @@ services: {web: {<<: *a}, scheduler: {<<: *a}}`,
   const folder = join(root, 'hub')
   execFileSync('git', ['init', '-q'], { cwd: folder })
   expect((await examine({ folder })).findings).toMatchObject([
-    { severity: 'warning', id: 'web', text: expect.stringMatching(/Dockerfile does not exist.* web, scheduler$/) },
-    { severity: 'warning', text: expect.stringContaining('../other/.env') },
+    { severity: 'warning', id: 'web', message: expect.stringMatching(/Dockerfile does not exist.* web, scheduler$/) },
+    { severity: 'warning', message: expect.stringContaining('../other/.env') },
     { severity: 'note', hint: expect.stringContaining('cp .env.example .env') },
   ])
 })

@@ -30,9 +30,9 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
   it('explains why a lookup fails, and the suggested fix works', async () => {
     expect(await hub.why('Broker')).toMatchObject({
       message: "The conn_id `Broker` isn't defined",
-      mend: 'use the id broker in the DAG',
+      hint: 'use the id broker in the DAG',
     })
-    expect((await hub.why('orders')).mend).toContain('plenum add connection orders')
+    expect((await hub.why('orders')).hint).toContain('plenum add connection orders')
     expect(await hub.add('orders', `postgresql://app:${CANARY}%40@db:5432/orders?x=${CANARY}`)).toMatchObject(SAVED)
     expect(await hub.reveal('orders')).toBe(`${CANARY}@`)
     expect((await hub.show('orders')).fields.map(({ value }) => value)).toEqual([
@@ -51,7 +51,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     expect((await hub.run(listEntries)).filter(({ problem }) => problem !== null)).toMatchObject([{ id: 'orders' }])
     await hub.set('orders', 'owner', null)
     expect((await hub.why('orders')).outcome).toBe('found')
-    expect((await hub.why('orders', 'analytics')).mend).toEqual(
+    expect((await hub.why('orders', 'analytics')).hint).toEqual(
       teams === 'apart' ? expect.stringContaining('share_with: [analytics]') : null,
     )
     expect(await hub.pending()).toEqual([])
@@ -132,7 +132,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     const [yaml, data] = [hub.text('plenum.yaml'), await hub.read(path('logs'))]
     await hub.remove('logs')
     expect([await hub.read(path('logs')), await hub.read(path('logs', 'shared'))]).toEqual([404, 404])
-    expect((await hub.why('logs')).mend).toContain('plenum restore logs 1')
+    expect((await hub.why('logs')).hint).toContain('plenum restore logs 1')
     await hub.restore('logs', 1)
     expect([hub.text('plenum.yaml'), await hub.read(path('logs', 'shared')), await hub.pending()]).toEqual([
       yaml,

@@ -26,8 +26,8 @@ async function linkFor(name: string, change: object, url?: string): Promise<stri
   return (await changePerson(hub.open(), name, change, { ...agreeing(), url })).link.url.reveal()
 }
 
-const invite = (name: string, right = 'read', url?: string) =>
-  linkFor(name, { kind: 'add', right, projects: ['trading'] }, url)
+const invite = (name: string, role = 'read', url?: string) =>
+  linkFor(name, { kind: 'add', role, projects: ['trading'] }, url)
 
 class Teammate {
   readonly home = mkdtempSync(join(hub.folder, '../teammate-'))

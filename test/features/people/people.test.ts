@@ -21,7 +21,7 @@ import { join } from 'node:path'
 useTeamsTarget()
 
 const PASSWORD = 'chosen by the person'
-const EDIT = { kind: 'add', right: 'edit', projects: ['trading'] } as const
+const EDIT = { kind: 'add', role: 'edit', projects: ['trading'] } as const
 let hub: TeamsHub
 let own: string
 let operator: string
@@ -116,11 +116,11 @@ it('applies role changes immediately, and keeps the password and policies that o
   const token = await welcome(await change('mover', EDIT))
   await writeUser('mover/policies', { token_policies: [`${own}-edit-trading`, `${own}-edit-gone`, 'company'] })
   await change('mover', { ...EDIT, projects: ['analytics'] })
-  await change('mover', { ...EDIT, right: 'replace' })
+  await change('mover', { ...EDIT, role: 'replace' })
   expect([await readable(hub, token), await readable(hub, await signIn('mover'))]).toEqual([[], ['analytics']])
-  await change('mover', { kind: 'change', right: 'review', projects: 'all' })
+  await change('mover', { kind: 'change', role: 'review', projects: 'all' })
   expect(await listed('mover')).toMatchObject({
-    grants: [{ right: 'review', project: undefined }],
+    grants: [{ role: 'review', project: undefined }],
     otherPolicies: ['company'],
   })
 })
@@ -184,8 +184,8 @@ it("rejects invalid arguments, and policies that are missing or not Plenum's, be
     await writePolicy(client, `${own}-${name}`, 'path "x" { capabilities = ["read"] }')
   const approve = vi.fn()
   for (const [code, name, what, url] of [
-    ['people-policy-missing', 'new', { ...EDIT, right: 'review', projects: ['analytics'] }],
-    ['people-name-taken', 'new', { ...EDIT, right: 'replace', projects: ['analytics'] }],
+    ['people-policy-missing', 'new', { ...EDIT, role: 'review', projects: ['analytics'] }],
+    ['people-name-taken', 'new', { ...EDIT, role: 'replace', projects: ['analytics'] }],
     ['people-name-taken', 'taken', EDIT],
     ['project-unknown', 'new', { ...EDIT, projects: ['trade'] }],
     ['people-unknown', 'new', { kind: 'link' }],

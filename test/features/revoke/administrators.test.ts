@@ -51,7 +51,7 @@ const people = async () =>
   )
 
 async function addPerson(name: string): Promise<string> {
-  await changePerson(hub.open(), name, { kind: 'add', right: 'edit', projects: ['trading'] }, agreeing())
+  await changePerson(hub.open(), name, { kind: 'add', role: 'edit', projects: ['trading'] }, agreeing())
   await post(`auth/${own}/users/${name}/password`, PASSWORD)
   return signIn(name, own)
 }

@@ -169,7 +169,7 @@ it('does not wait for the lease of an apply, even to rotate', async () => {
 })
 
 it("survives a write of a person's policy, and ends when the person is removed", async () => {
-  const add = () => changePerson(hub.open(), 'ann', { kind: 'add', right: 'edit', projects: ['cranes'] }, agreeing())
+  const add = () => changePerson(hub.open(), 'ann', { kind: 'add', role: 'edit', projects: ['cranes'] }, agreeing())
   await add()
   await editPolicy(outdate, 'person-ann')
   interleave(POLICY_WRITE, () => revoking('ann'))

@@ -138,7 +138,7 @@ it('rotates what a role could read through a copy, and continues after a failed 
 })
 
 it('blocks a user with the `read` role, including from entries shared with their project', async () => {
-  await changePerson(hub.open(), 'viewer', { kind: 'add', right: 'read', projects: ['analytics'] }, agreeing())
+  await changePerson(hub.open(), 'viewer', { kind: 'add', role: 'read', projects: ['analytics'] }, agreeing())
   const token = await tokenOf(hub, `${own}-read-analytics`, `${own}-person-viewer`)
   const path = `${hub.name}/data/airflow/connections/shared/logs`
   expect((await hub.target.request('GET', path, { token })).status).toBe(200)
@@ -148,7 +148,7 @@ it('blocks a user with the `read` role, including from entries shared with their
 })
 
 it('blocks one user, despite the more specific rules of a policy that other users keep', async () => {
-  await changePerson(hub.open(), 'analyst', { kind: 'add', right: 'edit', projects: ['trading'] }, agreeing())
+  await changePerson(hub.open(), 'analyst', { kind: 'add', role: 'edit', projects: ['trading'] }, agreeing())
   const body = { password: 'chosen by the person' }
   await hub.target.request('POST', `auth/${own}/users/analyst/password`, { body })
   const signIn = () => hub.target.request('POST', `auth/${own}/login/analyst`, { token: '', body })

@@ -119,7 +119,7 @@ describe('PostgreSQL', () => {
     expect(await expectRotation(hub, server)).toEqual(SESSIONS)
     await sql("ALTER USER expiring VALID UNTIL '2001-01-01'")
     expect(await hub.run(rotateDue)).toMatchObject({
-      checks: [{ status: 'stale', fix: expect.stringMatching(/VALID UNTIL.*set a new one in the database/) }],
+      checks: [{ status: 'stale', hint: expect.stringMatching(/VALID UNTIL.*set a new one in the database/) }],
     })
     await expect(hub.rotate('db')).rejects.toMatchObject(refused('login failed'))
     expect(await hub.run(listRotations)).toMatchObject([{ login: 'stale' }])
@@ -372,7 +372,7 @@ describe.each([
     const locked = {
       status: 'stale',
       reason: expect.stringContaining('is locked'),
-      fix: expect.stringContaining('UNLOCK'),
+      hint: expect.stringContaining('UNLOCK'),
     }
     expect(await hub.run(checkRotations)).toMatchObject([locked])
     await sql('ALTER USER locking PASSWORD EXPIRE; FLUSH PRIVILEGES')

@@ -85,7 +85,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
   it('fails status while a revoked person may have a session, which could set its own password', async () => {
     const hub = await newHub()
     await hub.having(trading(ADMIN), { secrets: { root: root() } })
-    await changePerson(hub.open(), 'analyst', { kind: 'add', right: 'read', projects: ['trading'] }, agreeing())
+    await changePerson(hub.open(), 'analyst', { kind: 'add', role: 'read', projects: ['trading'] }, agreeing())
     const { host, port } = server
     const session = new pg.Client({ host, port, user: 'etl_a', password: FIRST, database: 'postgres' })
     await session.connect()

@@ -49,7 +49,7 @@ it('reports a changed login until a test shows that it works', async () => {
 
   await hub.set('api', 'password', `${CANARY}-typed`)
   expect(await alerts(hub)).toEqual(['PlenumLoginUntested connection:api'])
-  expect(await check(hub)).toMatchObject([{ status: 'stale', fix: expect.stringContaining('plenum rotate api') }])
+  expect(await check(hub)).toMatchObject([{ status: 'stale', hint: expect.stringContaining('plenum rotate api') }])
   expect(await alerts(hub)).toEqual(['PlenumLoginStale connection:api'])
 
   hub.put('provider.sh', 'exit 75')

@@ -112,7 +112,7 @@ describe('plenum server generate-root', () => {
     const before = readFileSync(log, 'utf8').split('\n').length
     const { stdout, status } = await run(onStore('--shares', file('all.txt', shares), '--json'))
     expect(status).toBe(0)
-    const { root_token: token } = JSON.parse(stdout) as { readonly root_token: string }
+    const { token } = JSON.parse(stdout) as { readonly token: string }
     const lines = readFileSync(log, 'utf8')
       .split('\n')
       .slice(before - 1, -1)

@@ -127,7 +127,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
 
     const back = await operator('undelete', '--yes', '--json')
     expect(back.status, back.errors).toBe(0)
-    expect(JSON.parse(back.out)).toMatchObject({ isDone: true, objects: { length: 7 }, passes: [{ objects: 7 }] })
+    expect(JSON.parse(back.out)).toMatchObject({ isDone: true, entries: { length: 7 }, passes: [{ entries: 7 }] })
     expect(await values()).toEqual(asBefore())
     expect(await hub.versions('variable:a')).toHaveLength(1)
     expect(await hub.metadata('variable:a')).toMatchObject({ project: metadata['project'], 'plenum-version': '1' })

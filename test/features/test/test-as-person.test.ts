@@ -28,11 +28,11 @@ afterAll(() => api.close())
 it.each([
   ['read', 0, 'ok'],
   ['review', 1, 'untested'],
-])("tests only the team's connections, and only if the role %s may read them", async (right, status, result) => {
+])("tests only the team's connections, and only if the role %s may read them", async (role, status, result) => {
   const cwd = mkdtempSync(join(hub.folder, '../person-'))
   copyFileSync(join(hub.folder, 'plenum.yaml'), join(cwd, 'plenum.yaml'))
   const run = (args: string, input?: string) => runPlenum(args.split(' '), { cwd, env: { HOME: cwd }, input })
-  const { link } = await changePerson(hub.open(), right, { kind: 'add', right, projects: ['trading'] }, agreeing())
+  const { link } = await changePerson(hub.open(), role, { kind: 'add', role, projects: ['trading'] }, agreeing())
   expect(await run('login --invite --trust', `${link.url.reveal()}\nown-password-1\n`)).toMatchObject({ status: 0 })
   const all = await run('test --all --json')
   expect([all.status, JSON.parse(all.stdout).results]).toMatchObject([status, [{ id: 'broker', status: result }]])

@@ -34,7 +34,7 @@ const projects = (variables: string) => `projects: { sales: { variables: { ${var
 const plenum = (...args: string[]) => runPlenum(args, { cwd: hub, env })
 
 interface Opened {
-  readonly page: string
+  readonly url: string
   readonly link: string
   readonly environments: string[]
   readonly alreadyRunning: boolean
@@ -48,7 +48,7 @@ async function start(args: string[] = [], cwd = hub, variables = {}) {
   })
   await vi.waitFor(() => expect(started.stderr()).toContain('Ctrl-C'), 100_000)
   const opened = await vi.waitFor((): Opened => JSON.parse(started.stdout()))
-  return { ...started, ...opened, port: new URL(opened.page).port }
+  return { ...started, ...opened, port: new URL(opened.url).port }
 }
 
 /** Signs in with the link as the web UI does, and returns a function that reads from one environment. */
@@ -120,14 +120,14 @@ it('reuses the running instance, signed in to the -e environment, unless the opt
   const first = await start(['--port', '0'])
   const second = await plenum('ui', '-e', 'staging', '--json', '--print-link')
   const opened: Opened = JSON.parse(second.stdout)
-  expect([second.status, second.stderr]).toEqual([0, expect.stringContaining(`already running at ${first.page}`)])
-  expect(opened).toMatchObject({ page: first.page, alreadyRunning: true, environments: ['staging', 'dev'] })
+  expect([second.status, second.stderr]).toEqual([0, expect.stringContaining(`already running at ${first.url}`)])
+  expect(opened).toMatchObject({ url: first.url, alreadyRunning: true, environments: ['staging', 'dev'] })
   expect(opened.link).toContain('/ui/sign-in?env=staging#wrap=')
   expect(await (await signIn(opened.link, 'staging', 'wrap'))(REGION)).toContain('"value"')
   const quiet = await plenum('ui', '--no-open', '--port', first.port)
   const file = new URL(/file:\S+/.exec(quiet.stderr)?.[0] ?? '')
   expect([quiet.status, quiet.stdout, quiet.stderr.includes('wrap')]).toEqual([0, '', false])
-  expect(readFileSync(file, 'utf8')).toContain(`${first.page}sign-in#wrap=`)
+  expect(readFileSync(file, 'utf8')).toContain(`${first.url}sign-in#wrap=`)
   expect(await plenum('ui', '-e', 'fresh', '--no-open')).toMatchObject({ status: 0 })
   expect((await plenum('ui', '-e', 'staging', '--url', 'https://plenum.example.com')).stderr).toContain(
     'is not running',
@@ -135,7 +135,7 @@ it('reuses the running instance, signed in to the -e environment, unless the opt
 
   // A new instance is needed, because the running one would send the link's token to a different Vault than the one
   // that issued it.
-  const other = await start([], hub, { VAULT_ADDR: new URL(first.page).origin })
+  const other = await start([], hub, { VAULT_ADDR: new URL(first.url).origin })
   expect([other.alreadyRunning, other.port === first.port]).toEqual([false, false])
   expect((await start(['--port', '0'])).alreadyRunning).toBe(false)
   first.child.kill('SIGINT')

@@ -22,8 +22,10 @@ export async function access(options: GlobalOptions, screen: Screen, wanted: str
   const rows = found.holders.flatMap(({ kind, name, entries, policies }) => {
     const who = `${kind} ${name}`
     if (wanted !== undefined)
-      return entries.map((one) => [who, ROLE_OF[one.right], `${one.kind} ${one.id}`, one.policies.join(', ')])
-    const counts = ENTRY_PERMISSIONS.map((right) => String(entries.filter((one) => one.right === right).length))
+      return entries.map((one) => [who, ROLE_OF[one.permission], `${one.kind} ${one.id}`, one.policies.join(', ')])
+    const counts = ENTRY_PERMISSIONS.map((permission) =>
+      String(entries.filter((one) => one.permission === permission).length),
+    )
     return [[who, ...counts, policies.join(', ')]]
   })
   if (rows.length === 0) screen.say('no access to any entry was found')
@@ -31,7 +33,7 @@ export async function access(options: GlobalOptions, screen: Screen, wanted: str
     [
       [
         'who',
-        ...(wanted === undefined ? ENTRY_PERMISSIONS.map((right) => ROLE_OF[right]) : ['role', 'entry']),
+        ...(wanted === undefined ? ENTRY_PERMISSIONS.map((permission) => ROLE_OF[permission]) : ['role', 'entry']),
         'policies',
       ],
       ...rows,
@@ -40,7 +42,7 @@ export async function access(options: GlobalOptions, screen: Screen, wanted: str
   )
   const holders = found.holders.map((holder) => ({
     ...holder,
-    entries: holder.entries.map((one) => ({ ...one, role: ROLE_OF[one.right] })),
+    entries: holder.entries.map(({ permission, ...one }) => ({ ...one, role: ROLE_OF[permission] })),
   }))
   screen.document({ ...found, holders })
   return 0

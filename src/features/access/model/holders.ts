@@ -45,7 +45,7 @@ export function accessToEntry(
   acl: Acl,
   mount: string,
   paths: readonly string[],
-): { right: EntryPermission; policies: string[] } | undefined {
+): { permission: EntryPermission; policies: string[] } | undefined {
   const through = new Set<string>()
   const may: Parameters<typeof permissionOn>[0] = (operation, path) => {
     const names = grantedBy(acl, operation, path)
@@ -54,6 +54,6 @@ export function accessToEntry(
   }
   const permissions = new Set(paths.map((path) => permissionOn(may, mount, path)))
   if (permissions.has('read') && permissions.has('replace')) permissions.add('change')
-  const right = ENTRY_PERMISSIONS.find((one) => permissions.has(one))
-  return right && { right, policies: [...through].sort() }
+  const permission = ENTRY_PERMISSIONS.find((one) => permissions.has(one))
+  return permission && { permission, policies: [...through].sort() }
 }

@@ -15,9 +15,8 @@ import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
 import { askYesNo, confirmed } from '../../../terminal/question.ts'
-import type { Screen } from '../../../terminal/screen.ts'
+import { type Screen, withMessage } from '../../../terminal/screen.ts'
 import type { AdoptFlags } from './options.ts'
-import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function adoptCommand(given: string | undefined, options: AdoptFlags, screen: Screen): Promise<number> {
@@ -75,7 +74,7 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
       },
     }),
   )
-  screen.document(withAliases(adoption, { findings: MESSAGE, proof: { findings: MESSAGE }, left: MESSAGE }))
+  screen.document({ ...adoption, findings: adoption.findings.map(withMessage), left: adoption.left.map(withMessage) })
   const { status, adopted } = adoption
   if (status === 'declined') {
     screen.say('Nothing was changed.')
@@ -158,7 +157,7 @@ async function undo(
       signal,
     }),
   )
-  screen.document(withAliases(undone, { left: MESSAGE }))
+  screen.document({ ...undone, left: undone.left.map(withMessage) })
   if (!undone.isApproved) {
     screen.say('nothing was changed')
     return dryRun === true ? 3 : 1

@@ -106,7 +106,7 @@ export function unsetForCompose(project: Project): LeftAlone[] {
   const names = new Set(project.containers().flatMap(({ lacking }) => lacking))
   return [...names].map((name) => ({
     address: `compose:${name}`,
-    text: 'uses a required variable that is not set',
+    message: 'uses a required variable that is not set',
     hint: `set it in ${project.draft.dotenv} or in the environment; \`docker compose config --quiet\` names it`,
   }))
 }

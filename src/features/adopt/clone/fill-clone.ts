@@ -185,7 +185,8 @@ async function write(session: StoreSession, found: readonly Found[], held: reado
   ])
   return found.filter(({ entry, from }) => {
     const refusal = refused.find(({ address }) => address === addressOf(entry))
-    if (refusal) warn(session.observer, `${refusal.address} was not taken from ${from}: ${refusal.text}`, refusal.hint)
+    if (refusal)
+      warn(session.observer, `${refusal.address} was not taken from ${from}: ${refusal.message}`, refusal.hint)
     return refusal === undefined
   })
 }

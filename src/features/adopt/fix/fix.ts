@@ -101,7 +101,7 @@ function startupProblem(facts: Facts): string | undefined {
   const given = facts.settings.filter(({ name, value }) => name.startsWith('AIRFLOW__SECRETS__BACKEND') && value !== '')
   if (given.every(({ value }) => value.endsWith('.VaultBackend')))
     return "no file contains the backend's login settings"
-  return checkRules(facts).find(({ code }) => STOPS_AIRFLOW.has(code))?.text
+  return checkRules(facts).find(({ code }) => STOPS_AIRFLOW.has(code))?.message
 }
 
 /**

@@ -91,7 +91,7 @@ export function writeValues(session: Session, chosen: readonly Write[]): Promise
     // Policies and roles are left to `plenum apply`.
     const changes = plan.changes.filter(({ kind }) => ['mount', 'connection', 'variable', 'secret'].includes(kind))
     const { notDone } = await executePlan(session, { ...plan, changes }, { ...session, access, resolved })
-    const problems = new Map([...notDone, ...leftAloneOf(plan)].map(({ address, text }) => [address, text]))
+    const problems = new Map([...notDone, ...leftAloneOf(plan)].map(({ address, message }) => [address, message]))
     const failed = due.flatMap(({ name, entry }) => {
       const why = problems.get(addressOf(entry))
       return why === undefined ? [] : { name, why }

@@ -116,8 +116,8 @@ export function differencesIn({ service, key, before, after, lookups, moves }: T
   const resultOf = (answer: Answered, id: ProbedId) => answer.results.get(subjectOf(id))
   const failure = [...after.results.values()].find((one) => one.failure && one.failure.cause !== 'error')?.failure
   if (failure !== undefined) {
-    const { text, hint } = explainFailure(failure, after.backend.kwargsFrom)
-    return [{ text: `${service} cannot read Vault: ${text}; ${hint}` }]
+    const { message, hint } = explainFailure(failure, after.backend.kwargsFrom)
+    return [{ text: `${service} cannot read Vault: ${message}; ${hint}` }]
   }
   if (!after.backend.isVault) return [{ text: `${service} does not use the Vault backend` }]
   const folders = after.pythonPath?.split(':') ?? []

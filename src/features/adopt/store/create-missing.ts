@@ -34,7 +34,7 @@ export async function executeOrFail(
   const [failed] = (await executePlan(session, plan, { ...session, ...wanted })).notDone
   session.signal.throwIfAborted()
   if (failed === undefined) return
-  throw new CommandError('adopt-not-in-vault', `${failed.address} could not be written: ${failed.text}`, {
+  throw new CommandError('adopt-not-in-vault', `${failed.address} could not be written: ${failed.message}`, {
     hint: failed.hint ?? 'run the command again',
   })
 }

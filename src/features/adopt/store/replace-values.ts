@@ -27,8 +27,8 @@ export async function replaceValues(
 
 function refusalOf({ address, action, cas, returns = [] }: Change, seen: number | undefined): LeftAlone | undefined {
   if (action === 'create' || cas !== seen)
-    return { address, text: 'it changed in Vault while this command ran', hint: 'run the command again' }
+    return { address, message: 'it changed in Vault while this command ran', hint: 'run the command again' }
   if (returns.length === 0) return undefined
   const hint = `to go back on purpose, use ${plenum('restore')}`
-  return { address, text: 'that value was replaced in this Vault', hint }
+  return { address, message: 'that value was replaced in this Vault', hint }
 }

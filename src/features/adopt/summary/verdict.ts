@@ -372,12 +372,12 @@ function* sources({ opened, survey }: Planned, { skip = [], except = [] }: PlanO
 }
 
 function* defects({ survey, project }: Planned): Generator<Item> {
-  for (const { code, at, where, text, hint } of survey.examination.findings)
+  for (const { code, at, where, message, hint } of survey.examination.findings)
     if (code === 'service-cannot-start' && project.deployment.files.includes(at?.file ?? ''))
       yield [
         'notes',
         'defect',
-        `This problem already prevented the project from starting before the adoption. ${where}: ${text}; ${hint}`,
+        `This problem already prevented the project from starting before the adoption. ${where}: ${message}; ${hint}`,
       ]
   const lacking = project.containers().flatMap((one) => one.lacking)
   if (lacking.length > 0)

@@ -96,8 +96,8 @@ export async function askServices(
     stack.signal.throwIfAborted()
     if (answer.kind === 'unasked') throw containersError(answer.obstacle.message, answer.obstacle.hint)
     if (answer.kind === 'broken') {
-      const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
-      throw containersError(`in ${service.name}, ${text}`, hint)
+      const { message, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+      throw containersError(`in ${service.name}, ${message}`, hint)
     }
     for (const { name } of group) answers.set(name, answer)
   }

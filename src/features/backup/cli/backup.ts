@@ -27,7 +27,6 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { BackupFlags, ListFlags, ProveFlags, RestoreFlags, SetupFlags } from './options.ts'
 import { isoMinute } from '../../../base/text/time.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 type Backup = BackupTaken['backup']
@@ -212,7 +211,7 @@ export async function restore(name: string | undefined, flags: RestoreFlags, scr
     declined: 'nothing was changed',
   }
   for (const text of [texts[done.outcome], ...done.notes]) screen.say(text)
-  screen.document(withAliases(done, { rotated: { fix: 'hint' } }))
+  screen.document(done)
   if (done.outcome === 'declined') return 1
   printAfterRestore(done, screen)
   if (done.unfinished === null || done.unfinished === undefined) return 0
@@ -240,15 +239,15 @@ function printAfterRestore(
     screen.say(
       `no revocations or removals need to be reapplied, according to the revocation log (complete up to ${isoMinute(knownUntil)})`,
     )
-  for (const { kind, id, status, reason, fix, ...check } of rotated) {
+  for (const { kind, id, status, reason, hint, ...check } of rotated) {
     const title = `${kind} ${visible(id)}`
     const why = visible(reason ?? '')
     if (status === 'works') screen.say(`${title} works: its credentials were tested against the target system`)
-    else if (status === 'stale') screen.warn(`${title} is stale: ${why}`, fix ?? undefined, 'rotation-stale')
-    else if (status === 'expiring') screen.warn(`${title} works, but ${why}`, fix ?? undefined)
+    else if (status === 'stale') screen.warn(`${title} is stale: ${why}`, hint ?? undefined, 'rotation-stale')
+    else if (status === 'expiring') screen.warn(`${title} works, but ${why}`, hint ?? undefined)
     else if (check.cause === 'no-provider')
       screen.say(`${title} has the value from the backup and was not tested: ${why}`)
-    else screen.warn(`${title} was not tested, and may be stale: ${why}`, fix ?? undefined)
+    else screen.warn(`${title} was not tested, and may be stale: ${why}`, hint ?? undefined)
   }
 }
 

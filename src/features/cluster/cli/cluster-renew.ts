@@ -7,7 +7,6 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import { RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RenewFlags } from './options.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function renew(options: RenewFlags, screen: Screen): Promise<number> {
   if (options.schedule !== undefined)
@@ -32,14 +31,12 @@ export async function renew(options: RenewFlags, screen: Screen): Promise<number
     dryRun.conclude({ errors: problems })
     return status
   }
-  for (const { name, renewed, ends } of nodes)
+  for (const { name, renewed, expiresAt } of nodes)
     screen.say(
-      `${name} ${renewed ? 'serves a new' : 'keeps its current'} certificate, valid until ${ends.slice(0, 10)}`,
+      `${name} ${renewed ? 'serves a new' : 'keeps its current'} certificate, valid until ${expiresAt.slice(0, 10)}`,
     )
   if (credentials !== undefined) printRenewal(credentials, screen)
   for (const { message, hint, code } of problems) screen.fail(message, hint, code)
-  screen.document(
-    withAliases({ certificates: nodes, credentials, errors: problems }, { certificates: { ends: 'expiresAt' } }),
-  )
+  screen.document({ certificates: nodes, credentials, errors: problems })
   return status
 }

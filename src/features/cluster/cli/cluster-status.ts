@@ -5,7 +5,6 @@ import { atNodes } from './cluster-keys.ts'
 import type { StatusFlags } from './options.ts'
 import { table } from '../../../base/text/table.ts'
 import { isoMinute } from '../../../base/text/time.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 
 type Row = readonly [label: string, ...parts: (string | false | undefined)[]]
 
@@ -18,7 +17,7 @@ export async function status(flags: StatusFlags, screen: Screen): Promise<number
   for (const line of table(rows, { minWidths: ['credentials'.length] })) screen.print(line)
   for (const { message, hint, code } of found.warnings) screen.warn(message, hint, code)
   for (const { message, hint, code } of found.errors) screen.fail(message, hint, code)
-  screen.document(withAliases(found, { nodes: { certificateEnds: 'certificateExpiresAt' } }))
+  screen.document(found)
   return found.errors.length === 0 ? 0 : 1
 }
 
@@ -26,12 +25,12 @@ function nodeRows({ nodes, members = [] }: ClusterStatus): Row[] {
   const seal = nodes.find((node) => node.seal?.initialized === true)?.seal
   return [
     ...nodes.map(
-      ({ address, state, seal: own, certificateEnds: ends, hasOldCa }): Row => [
+      ({ address, state, seal: own, certificateExpiresAt: expiresAt, hasOldCa }): Row => [
         'node',
         `${address}  ${state}`,
         own?.version,
         hasOldCa === true && 'certificate signed by the old CA',
-        ends !== undefined && `certificate expires ${isoMinute(ends)}`,
+        expiresAt !== undefined && `certificate expires ${isoMinute(Date.parse(expiresAt))}`,
       ],
     ),
     ['leader', nodes.find(({ leader }) => leader !== undefined)?.leader ?? 'none'],

@@ -1,7 +1,6 @@
 /** `plenum cluster renew --installed` and `unseal --installed`, which the units of an installed server run. */
 import { usageError } from '../../../base/findings/failure.ts'
 import { isoMinute } from '../../../base/text/time.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -17,11 +16,11 @@ export async function renew(flags: RenewFlags, screen: Screen): Promise<number> 
   )
   for (const { message, hint, code } of problems) screen.fail(message, hint, code)
   if (dryRun === undefined) {
-    for (const { name, renewed, ends } of nodes)
+    for (const { name, renewed, expiresAt } of nodes)
       screen.say(
-        `${name} ${isRunning ? 'serves' : 'is stopped, and will start with'} ${renewed ? 'a new' : 'its current'} certificate, valid until ${isoMinute(Date.parse(ends))}`,
+        `${name} ${isRunning ? 'serves' : 'is stopped, and will start with'} ${renewed ? 'a new' : 'its current'} certificate, valid until ${isoMinute(Date.parse(expiresAt))}`,
       )
-    screen.document(withAliases({ certificates: nodes, errors: problems }, { certificates: { ends: 'expiresAt' } }))
+    screen.document({ certificates: nodes, errors: problems })
   } else dryRun.conclude({ errors: problems })
   return problems.length === 0 ? 0 : 1
 }

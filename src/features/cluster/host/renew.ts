@@ -45,7 +45,7 @@ export async function renewInstalled(options: CertificateOptions): Promise<Renew
       })
   }
   return {
-    nodes: [{ name: node.name, renewed: isStale || certificate !== stored, ends: expiryOf(certificate) }],
+    nodes: [{ name: node.name, renewed: isStale || certificate !== stored, expiresAt: expiryOf(certificate) }],
     problems: expiryProblems(folder, node, certificate),
     isRunning,
   }

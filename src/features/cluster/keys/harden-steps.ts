@@ -105,7 +105,7 @@ export async function accessStep({ hub, endpoint, client, observer, signal }: Ha
       const [failed] = (await executePlan(hub, plan, how)).notDone
       signal.throwIfAborted()
       if (failed === undefined) return
-      throw new CommandError('cluster-not-hardened', `${failed.address}: ${failed.text}`, {
+      throw new CommandError('cluster-not-hardened', `${failed.address}: ${failed.message}`, {
         hint: 'run the command again to continue where it stopped',
       })
     },

@@ -29,7 +29,7 @@ it.each<[RegExp, SeenNode[], ClusterDetails]>([
     [A],
     { backup: { last: taken(0), proven: taken(3), failed: taken(0) } },
   ],
-  [/^warning .* expires in 12 days/, [{ ...A, certificateEnds: 12 * DAY }], {}],
+  [/^warning .* expires in 12 days/, [{ ...A, certificateExpiresAt: 12 * DAY }], {}],
   [/^warning .* one audit device/, [A], { audit: ['x'] }],
   [/^warning a root token/, [A], { rootTokens: 1 }],
   [/^warning backup n is dated in the future/, [A], { backup: { last: taken(-400), proven: taken(-400) } }],

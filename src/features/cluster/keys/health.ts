@@ -27,8 +27,8 @@ export interface ClusterDetails {
 
 export interface SeenNode extends NodeState {
   /** When the node's certificate expires, in Unix ms. */
-  readonly certificateEnds?: number | undefined
-  readonly certificateStarts?: number | undefined
+  readonly certificateExpiresAt?: number | undefined
+  readonly certificateCreatedAt?: number | undefined
 }
 
 export interface Verdict {
@@ -155,7 +155,7 @@ function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
 }
 
 function certificateProblems(node: SeenNode, now: number): Problem[] {
-  const { address, certificateStarts: createdAt = -Infinity, certificateEnds: expiresAt = Infinity } = node
+  const { address, certificateCreatedAt: createdAt = -Infinity, certificateExpiresAt: expiresAt = Infinity } = node
   const days = Math.floor((expiresAt - now) / DAY)
   return [
     ...when(

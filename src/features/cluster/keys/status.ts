@@ -41,7 +41,9 @@ import { checkKeyShares } from '../../../core/health/key-shares.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface ClusterStatus extends ClusterDetails, Verdict {
-  readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex' | 'certificateStarts'>[]
+  readonly nodes: readonly (Pick<SeenNode, 'address' | 'state' | 'seal' | 'leader' | 'hasOldCa'> & {
+    readonly certificateExpiresAt: string | undefined
+  })[]
 }
 
 /** How long to wait for a lagging standby. A healthy standby stores a new raft log entry within half a second. */
@@ -84,12 +86,13 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
   // that status may be unreadable. Fall back to the local marker file.
   const isRestoreUnseen = inside.backup === undefined && hasUnfinishedRestore(cluster.hub)
   return {
-    nodes: nodes.map(({ address, state, seal, leader, certificateEnds, hasOldCa }) => ({
+    nodes: nodes.map(({ address, state, seal, leader, certificateExpiresAt, hasOldCa }) => ({
       address,
       state,
       seal,
       leader,
-      certificateEnds,
+      certificateExpiresAt:
+        certificateExpiresAt === undefined ? undefined : new Date(certificateExpiresAt).toISOString(),
       hasOldCa,
     })),
     ...inside,
@@ -203,5 +206,9 @@ async function withCertificate(cluster: FoundCluster, node: NodeState): Promise<
     error === undefined && !hasOldCa ? await acceptedCertificate(cluster.endpoint.connection, address) : undefined
   if (served === undefined) return node
   if (isOfOldCa(cluster, address, served)) return { ...node, hasOldCa: true }
-  return { ...node, certificateStarts: Date.parse(served.valid_from), certificateEnds: Date.parse(served.valid_to) }
+  return {
+    ...node,
+    certificateCreatedAt: Date.parse(served.valid_from),
+    certificateExpiresAt: Date.parse(served.valid_to),
+  }
 }

@@ -3,7 +3,7 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { fingerprintKey } from '../../../base/sensitive/index.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
 import { type Answered, type ProbeAnswer, type ProbedId, subjectOf } from '../../../core/probe/answer.ts'
-import { causesOf, explainFailure } from '../../../core/probe/causes.ts'
+import { type Cause, causesOf, explainFailure } from '../../../core/probe/causes.ts'
 import { runProbe } from '../../../core/probe/run.ts'
 import { EFFECTS } from '../../../core/probe/verdict.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
@@ -96,13 +96,13 @@ export function faultOf(answer: ProbeAnswer): Fault | undefined {
     const cause = explainFailure(answer.failure, answer.kwargsFrom)
     // These may be faults of the way in, such as another interpreter than Airflow's.
     const isUnasked = ['no-airflow', 'startup'].includes(answer.failure.cause)
-    return isUnasked ? { state: 'not-checked', message: cause.text, hint: passPython() } : unusable(cause)
+    return isUnasked ? { state: 'not-checked', message: cause.message, hint: passPython() } : unusable(cause)
   }
   const { backend, results } = answer
   const [setting] = causesOf(backend, 'the settings that `join` writes')
   if (!backend.isVault && setting !== undefined) return unusable(setting)
   if (!/^AIRFLOW__\w+_KWARGS_CMD$/.test(backend.kwargsFrom ?? ''))
-    return unusable({ text: `${backend.kwargsFrom} overrides the new settings`, hint: 'remove that setting' })
+    return unusable({ message: `${backend.kwargsFrom} overrides the new settings`, hint: 'remove that setting' })
   const all = [...results.values()]
   const failure = all.find((one) => one.failure !== undefined)?.failure
   const isTotal = failure !== undefined && all.every(({ source }) => source !== 'vault')
@@ -127,6 +127,6 @@ function judgeLookups({ airflow, results }: Answered, lookups: readonly ProbedId
   }
 }
 
-function unusable({ text, hint }: { readonly text: string; readonly hint: string }): Fault {
-  return { state: 'problem', message: `Airflow cannot read from Vault: ${text}`, hint }
+function unusable({ message, hint }: Cause): Fault {
+  return { state: 'problem', message: `Airflow cannot read from Vault: ${message}`, hint }
 }

@@ -84,6 +84,6 @@ function ofLookup(subject: string, { source, delivery, failure, asksApiServer }:
       ? [{ state: 'note', message: 'Airflow runs with an old value', hint: 'restart Airflow' }]
       : []
   const cause = failure && explainFailure(failure)
-  const message = [EFFECTS[source], cause?.text ?? []].flat().join(': ')
+  const message = [EFFECTS[source], cause?.message ?? []].flat().join(': ')
   return [{ state: 'problem', message, hint: cause?.hint ?? `run ${plenum('verify')} to see why` }]
 }

@@ -12,7 +12,6 @@ import type { DoctorFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
 import { plural } from '../../../base/text/plural.ts'
-import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 export async function doctor(given: string | undefined, options: DoctorFlags, screen: Screen): Promise<number> {
   const folder = given ?? options.hub ?? '.'
@@ -35,11 +34,15 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   const findings = left.findings.map((found) => forDisplay(found, folder))
   const known = examined.findings.length - findings.length
   const report = { ...examined, findings, silenced: examined.silenced.length, known }
-  if (options.sarif !== undefined) await writeSarif(options.sarif, findings)
-  if (screen.json) screen.document(withAliases(report, { findings: MESSAGE }))
+  if (options.sarif !== undefined)
+    await writeSarif(
+      options.sarif,
+      findings.map(({ message, ...found }) => ({ ...found, text: message })),
+    )
+  if (screen.json) screen.document(report)
   else screen.print(reportText(report, options, screen.paint))
-  for (const { severity, code, text, hint, at } of findings)
-    if (severity !== 'note') screen.annotate(severity, code, hint === undefined ? text : `${text}\n${hint}`, at)
+  for (const { severity, code, message, hint, at } of findings)
+    if (severity !== 'note') screen.annotate(severity, code, hint === undefined ? message : `${message}\n${hint}`, at)
   if (options.writeBaseline === true) screen.say(`Wrote ${left.file}.`)
   if (options.dsn === undefined)
     screen.say(
@@ -78,7 +81,7 @@ async function fix(folder: string, options: DoctorFlags, screen: Screen): Promis
  * Prepares a finding for display. Adds the default hint for the finding's `code`. Makes the file path relative to the
  * current folder, so that editors and CI can open the file.
  */
-function forDisplay({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
+function forDisplay({ code, severity, at, where, id, message, hint }: DoctorFinding, folder: string): DoctorFinding {
   const place = at === undefined ? where : { ...at, file: relative('.', join(folder, at.file)) }
-  return findingOf({ code, level: severity }, { at: place, id, text, hint: hint ?? explain(code)?.fix })
+  return findingOf({ code, level: severity }, { at: place, id, text: message, hint: hint ?? explain(code)?.fix })
 }

@@ -37,7 +37,7 @@ export function reportText(
     return [
       `${index + 1}. ${colours[severity](severity)} ${paint.bold(code)}`,
       ...(effect === undefined ? [] : [effect]),
-      ...shown.map(({ where, text }) => `  ${paint.dim(visible(where))}  ${visible(text)}`),
+      ...shown.map(({ where, message }) => `  ${paint.dim(visible(where))}  ${visible(message)}`),
       ...(shown.length < step.length ? [`  and ${step.length - shown.length} more (use --all to show them)`] : []),
       ...new Set(
         shown.flatMap(({ hint }) =>

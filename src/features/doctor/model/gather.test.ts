@@ -44,9 +44,9 @@ if __name__ == "__main__":
 it('reports a connection as not defined anywhere only after the database was read', async () => {
   const facts = await gather({ 'plenum.yaml': 'projects: {}', 'dags/a.py': 'PostgresHook("kiln")' })
   const missing = (isDatabaseRead: boolean) => checkRules({ ...facts, isDatabaseRead }).find(({ id }) => id === 'kiln')
-  expect(missing(false)?.text).toContain("not defined in any file (Airflow's database was not checked)")
+  expect(missing(false)?.message).toContain("not defined in any file (Airflow's database was not checked)")
   expect(missing(false)?.hint).toContain('--dsn')
-  expect(missing(true)?.text).toContain('not defined anywhere')
+  expect(missing(true)?.message).toContain('not defined anywhere')
 })
 
 it('reports each cause once', async () => {
@@ -59,7 +59,7 @@ it('reports each cause once', async () => {
     'dags/b.py': 'def get(key):\n    return Variable.get(key)\nget("a"), get("b")',
     'dags/c.py': 'Variable.get(name)',
   })
-  expect(groupFindings(checkRules(facts)).map(({ text }) => text)).toEqual([
+  expect(groupFindings(checkRules(facts)).map(({ message }) => message)).toEqual([
     'the env_file a.env does not exist, but is required by a',
     'reads a, b every time the file is parsed (2 locations)',
     'Variable.get reads a variable every time the file is parsed',

@@ -46,8 +46,8 @@ const MAX_UNGROUPED = 8
 export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding[] {
   const groups = new Map<string, DoctorFinding[]>()
   for (const found of findings) {
-    const { code, severity, at, id, text } = found
-    const shared = { project: '', file: at?.file, id, text }[groupingOf(found)?.by ?? 'text']
+    const { code, severity, at, id, message } = found
+    const shared = { project: '', file: at?.file, id, text: message }[groupingOf(found)?.by ?? 'text']
     append(groups, `${severity} ${code} ${shared}`, found)
   }
   return [...groups.values()].flatMap(([first, ...rest]) => {
@@ -57,8 +57,8 @@ export function groupFindings(findings: readonly DoctorFinding[]): DoctorFinding
       return [first, ...rest]
     const ids = [...new Set([first, ...rest].map(({ id }) => id))]
     const list = ids.slice(0, MAX_IDS).join(', ') + (ids.length > MAX_IDS ? ', …' : '')
-    const text = (ids.length > 1 ? groupingOf(first)?.text?.(list) : undefined) ?? first.text
-    return { ...first, text: `${text} (${rest.length + 1} locations)` }
+    const text = (ids.length > 1 ? groupingOf(first)?.text?.(list) : undefined) ?? first.message
+    return { ...first, message: `${text} (${rest.length + 1} locations)` }
   })
 }
 

@@ -40,13 +40,13 @@ export interface DoctorFinding {
   readonly where: string
   readonly at: FilePosition | undefined
   readonly id: string | undefined
-  readonly text: string
+  readonly message: string
   readonly hint: string | undefined
 }
 
 export function findingOf({ code, level }: { readonly code: string; readonly level: Level }, hit: Hit): DoctorFinding {
   const { id, text, hint, level: severity = level } = hit
-  if (typeof hit.at === 'string') return { code, severity, id, text, hint, where: hit.at, at: undefined }
+  if (typeof hit.at === 'string') return { code, severity, id, message: text, hint, where: hit.at, at: undefined }
   const { file, line, column } = hit.at
-  return { code, severity, id, text, hint, where: `${file}:${line}:${column}`, at: { file, line, column } }
+  return { code, severity, id, message: text, hint, where: `${file}:${line}:${column}`, at: { file, line, column } }
 }

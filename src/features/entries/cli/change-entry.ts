@@ -37,7 +37,6 @@ import type {
   SetFlags,
   ValueFlags,
 } from './options.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import type { Shape } from '../../../hub/hub.ts'
 import { envVarsNamed } from '../../../hub/pages.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
@@ -221,7 +220,7 @@ async function prepareRetry(
 function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen: Screen): number {
   const { status, action, version, unfinished } = changed
   const undo = changed.undo === null ? null : `\`${changed.undo}\``
-  screen.document(withAliases(changed, { login: { fix: 'hint' } }))
+  screen.document(changed)
   if (status !== 'saved') {
     screen.say(status === 'unchanged' ? 'nothing to change: the entry is already up to date' : 'nothing was changed')
     return status === 'unchanged' || dryRun ? 0 : 1
@@ -243,12 +242,12 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
 }
 
 /** Prints the result of testing the restored credential. Returns true if the target system rejected it. */
-function reportLogin({ status, cause, reason, fix }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
+function reportLogin({ status, cause, reason, hint }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
   if (status === 'works') screen.say('the target system accepts the restored value')
   else if (status === 'stale')
-    screen.fail(`the restored value no longer works: ${reason}`, fix ?? undefined, 'rotation-stale')
-  else if (status === 'expiring') screen.warn(`the restored value works, but ${reason}`, fix ?? undefined)
+    screen.fail(`the restored value no longer works: ${reason}`, hint ?? undefined, 'rotation-stale')
+  else if (status === 'expiring') screen.warn(`the restored value works, but ${reason}`, hint ?? undefined)
   else if (cause !== 'no-provider')
-    screen.warn(`the restored value was not tested against the target system: ${reason}`, fix ?? undefined)
+    screen.warn(`the restored value was not tested against the target system: ${reason}`, hint ?? undefined)
   return status === 'stale'
 }

@@ -8,7 +8,6 @@ import type { Paint } from '../../../core/plan/index.ts'
 import { describeCheck } from '../../../core/reconcile/report-findings.ts'
 import { isFromReport } from '../../../core/reconcile/verified.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { checkLines } from '../../../terminal/check-lines.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -35,12 +34,12 @@ export async function why(options: WhyFlags, screen: Screen, name: string): Prom
     })
   })
   screen.print(lookupText(found, strict, screen.paint))
-  screen.document(withAliases(found, { mend: 'hint' }))
+  screen.document(found)
   return found.ok ? 0 : 1
 }
 
 function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): string {
-  const { ok, kind, id, reason, mend, steps, workloads, checks } = found
+  const { ok, kind, id, reason, hint, steps, workloads, checks } = found
   const others = checks
     .filter((one) => one.state !== 'ok' && !isFromReport(one) && describeCheck(one) !== reason)
     // Most people's tokens cannot run the operator's checks, which says nothing about this id.
@@ -48,7 +47,7 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
   const verdict = [
     headline(found, paint),
     ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
-    ...(mend === null ? [] : [`fix:    ${mend.split('\n').map(visible).join('\n        ')}`]),
+    ...(hint === null ? [] : [`fix:    ${hint.split('\n').map(visible).join('\n        ')}`]),
   ]
   const untested = `only the lookup was checked; run ${plenum(`test ${visible(shellQuote(id))}`)} to test the connection itself`
   return [

@@ -9,11 +9,10 @@ import { forgetCleanUp, listCleanUps, undoCleanUp } from '../undo.ts'
 import type { HubOptions, OpenHub } from '../../../core/runtime/open-hub.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import type { Screen } from '../../../terminal/screen.ts'
+import { type Screen, withMessage } from '../../../terminal/screen.ts'
 import { extentOf } from './finish-output.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
-import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 type RecordFlags = HubOptions & Pick<SourceOptions, 'port' | 'dryRun' | 'yes'>
@@ -89,7 +88,7 @@ export async function undoCommand(
     screen.sayAlways(
       `Some values were not restored, so the undo record was kept. Fix the problems above or revert any later edits, then run this command again. To restore a value manually, get it with ${plenum('show ID --reveal FIELD')}.`,
     )
-  screen.document(withAliases(outcome, { left: MESSAGE }))
+  screen.document({ ...outcome, left: outcome.left.map(withMessage) })
   return outcome.left.length === 0 ? 0 : 1
 }
 

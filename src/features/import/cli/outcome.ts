@@ -52,21 +52,21 @@ const OUTCOME_TEXTS: {
 } = {
   equal: () => undefined,
   different: ({ fields }) => ({
-    text: `differs from the source: ${fields.join(', ')}`,
+    message: `differs from the source: ${fields.join(', ')}`,
     hint: "the value changed in the source or in Vault after the import; to use the source's value, import again (add --overwrite if the value in Vault is newer)",
   }),
   unreadable: ({ reason }) => ({
-    text: `Airflow could not read it: ${reason}`,
+    message: `Airflow could not read it: ${reason}`,
     hint: 'fix the entry in the source first',
   }),
   missing: ({ deleted }) => ({
-    text: deleted ? 'its newest version in Vault is deleted' : 'not found in Vault',
+    message: deleted ? 'its newest version in Vault is deleted' : 'not found in Vault',
     hint: 'import it again',
   }),
   denied: () => ({
-    text: 'the role that needs this entry is not allowed to read it',
+    message: 'the role that needs this entry is not allowed to read it',
     hint: `run ${plenum('plan')} to see the expected policy and role`,
   }),
-  lost: ({ reason }) => ({ text: `Airflow's lookup would fail: ${reason}`, hint: undefined }),
-  failed: ({ text }) => ({ text, hint: undefined }),
+  lost: ({ reason }) => ({ message: `Airflow's lookup would fail: ${reason}`, hint: undefined }),
+  failed: ({ text }) => ({ message: text, hint: undefined }),
 }

@@ -16,7 +16,6 @@ import type { ImportOptions } from '../options.ts'
 import type { ImportOutcome } from '../outcome.ts'
 import { readBackSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
-import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 /** Prints the import report. For `import check`, prints only the source's errors and what is not compared. */
 export function reportSelection(
@@ -108,7 +107,7 @@ function importDocument(report: ImportReport, outcome: ImportOutcome | undefined
   const { applied: application, ...rest } = outcome
   return {
     ...report,
-    outcome: withAliases({ application, ...rest }, { application: { notDone: MESSAGE }, leftAlone: MESSAGE }),
+    outcome: { application, ...rest },
   }
 }
 
@@ -116,8 +115,8 @@ function conclusion(outcome: ImportOutcome | undefined): string {
   if (outcome === undefined) return '\nNothing was imported.\n'
   const { notDone } = outcome.applied
   const lines = [
-    ...notDone.map(({ address, text }) => `- not imported: ${address}: ${text}`),
-    ...outcome.leftAlone.map(({ address, text }) => `- not changed: ${address}: ${text}`),
+    ...notDone.map(({ address, message }) => `- not imported: ${address}: ${message}`),
+    ...outcome.leftAlone.map(({ address, message }) => `- not changed: ${address}: ${message}`),
     ...outcome.proof.flatMap(({ kind, id, outcome: one }) =>
       one.kind === 'equal' ? [] : [`- ${one.kind}: ${kind}:${id}`],
     ),

@@ -14,7 +14,7 @@ export function reportMember(hub: OpenHub, { kind, address }: Endpoint, report: 
   const paint = screen.stderrPaint
   const failed = checks.filter(({ state }) => state === 'problem')
   const found = checks.flatMap((one) => (failed.includes(one) ? [] : describeCheck({ ...one, evidence: null })))
-  const reads = grants.some(({ right }) => right === 'read' || right === 'edit')
+  const reads = grants.some(({ role }) => role === 'read' || role === 'edit')
   const lines = [
     ...block('vault', [address]),
     ...block('apply', applied.length === 0 ? ['skipped: requires the `edit` role'] : applied.map(applySummary)),

@@ -5,7 +5,6 @@ import type { Paint } from '../../../core/plan/index.ts'
 import { findingLines, verifyDocument, verifySummaryLines } from '../../../core/verify/index.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
 import { table } from '../../../base/text/table.ts'
-import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 import { attachPolicyHint } from '../../../hub/index.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
@@ -31,7 +30,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
 }
 
 export function upDocument({ verify, missing: _missing, ...rest }: UpReport): object {
-  return { ...withAliases(rest, { apply: { notDone: MESSAGE }, leftAlone: MESSAGE }), verify: verifyDocument(verify) }
+  return { ...rest, verify: verifyDocument(verify) }
 }
 
 export const DEV_WARNING =

@@ -21,7 +21,6 @@ import { lookupsPass } from '../../../hub/formats/check-result.ts'
 import { verifyUndeclared } from '../verify-undeclared.ts'
 import { offerKubectl } from './offer-kubectl.ts'
 import { table } from '../../../base/text/table.ts'
-import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 import { warnOfUnwiredServices } from '../../adopt/index.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
@@ -77,8 +76,8 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     screen.document({
       ...(verifyDocument(report) as object),
       ok,
-      ...(real === undefined ? {} : { real: withAliases(real, { causes: MESSAGE }) }),
-      ...(release && { release: withAliases(release, { findings: MESSAGE }) }),
+      real,
+      release,
       checks,
     })
     return { status: ok ? 0 : 1, findings: findingsOfVerification(hub.hub, verified, options) }
@@ -90,13 +89,15 @@ function renderReal({ airflow, provider, findings, causes }: RealReport, paint: 
   const rows = different.map(({ kind, id, difference }) => [kind, id, `the real VaultBackend: ${difference ?? ''}`])
   return [
     ...table(rows, { minWidths: ['connection'.length] }).map((line) => `${paint.bad('x')} ${line}`),
-    ...causes.flatMap(({ text, hint }) => [`${paint.bad('x')} ${text}`, `  ${paint.dim(hint)}`]),
+    ...causes.flatMap(({ message, hint }) => [`${paint.bad('x')} ${message}`, `  ${paint.dim(hint)}`]),
     `${findings.length - different.length} of ${findings.length} lookups return the same result in Plenum and in Airflow's VaultBackend (Airflow ${airflow}, provider ${provider}), from this machine`,
   ].join('\n')
 }
 
 function renderRelease({ context, namespace, name, workloads, findings, ok }: ReleaseReport, paint: Paint): string {
-  const lines = findings.map(({ severity, ...line }) => ({ ...line, mark: severity === 'error' ? 'x' : '!' }) as const)
+  const lines = findings.map(
+    ({ severity, message, ...line }) => ({ ...line, text: message, mark: severity === 'error' ? 'x' : '!' }) as const,
+  )
   const count = (wanted: string): number => findings.filter(({ severity }) => severity === wanted).length
   const totals = [
     plural(count('error'), 'error'),

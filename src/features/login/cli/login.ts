@@ -18,7 +18,6 @@ import { logIn, tokenSession } from '../login.ts'
 import { oidcSession } from '../oidc.ts'
 import type { LoginFlags } from './options.ts'
 import { describeExpiry, describeRoles } from './whoami.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function login(flags: LoginFlags, screen: Screen): Promise<number> {
   const hub = openHub(flags, screen, 'unchecked')
@@ -35,7 +34,7 @@ export async function login(flags: LoginFlags, screen: Screen): Promise<number> 
   const { method, token } = session
   const admin = method?.kind === 'password' && method.mount === ADMINISTRATORS.mount ? method.name : undefined
   screen.document({
-    ...withAliases(identity, { grants: { right: 'role' } }),
+    ...identity,
     address,
     admin,
     expiresAt: identity.expiresAt ?? null,

@@ -8,7 +8,6 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { describeGrant } from '../../../core/people/grants.ts'
 import { whoAmI } from '../whoami.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 
 const METHODS = { password: 'password', oidc: 'OIDC', approle: 'AppRole', jwt: 'JWT', token: 'token' } as const
 
@@ -24,7 +23,7 @@ export async function whoami(options: GlobalOptions, screen: Screen): Promise<nu
   ]
   for (const line of table(rows)) screen.print(line)
   screen.document({
-    ...withAliases(identity, { grants: { right: 'role' } }),
+    ...identity,
     environment: hub.environment,
     expiresAt: identity.expiresAt ?? null,
   })

@@ -17,7 +17,6 @@ import { table } from '../../../base/text/table.ts'
 import { isoMinute } from '../../../base/text/time.ts'
 import { inviteSteps } from './invite-text.ts'
 import { startDryRun } from '../../../terminal/dry-run.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 type Changed = AccessChanged & Partial<PersonChanged>
@@ -44,7 +43,7 @@ export async function people(options: GlobalOptions, screen: Screen): Promise<nu
       "use an administrator's token; check any path that remains with the Vault CLI",
       'people-incomplete',
     )
-  screen.document(withAliases({ holders, hidden, unchecked }, { holders: { grants: { right: 'role' } } }))
+  screen.document({ holders, hidden, unchecked })
   return 0
 }
 
@@ -55,7 +54,7 @@ function describePolicy(name: string): string {
 export function grant(kind: 'add' | 'change', name: string, options: AddFlags, screen: Screen): Promise<number> {
   const { role, project = [], allProjects = false } = options
   if (role === undefined) throw usageError('missing --role <role>', `choose one of: ${PERSON_ROLES.join(', ')}`)
-  return changeAccess({ kind, right: role, projects: allProjects ? 'all' : project }, name, options, screen)
+  return changeAccess({ kind, role, projects: allProjects ? 'all' : project }, name, options, screen)
 }
 
 export async function changeAccess(
@@ -74,8 +73,9 @@ export async function changeAccess(
       : changePerson(hub, name, change, { ...how, validMs: valid })
   })
   if (dryRun !== undefined) return dryRun.conclude()
-  const shown = link === undefined ? null : { url: link.url.reveal(), expires: new Date(link.expiresAt).toISOString() }
-  screen.document(withAliases({ ...changed, link: shown }, { link: { expires: 'expiresAt' } }))
+  const shown =
+    link === undefined ? null : { url: link.url.reveal(), expiresAt: new Date(link.expiresAt).toISOString() }
+  screen.document({ ...changed, link: shown })
   if (link === undefined) screen.say(outcomeText(changed, name, group))
   else {
     screen.say(

@@ -69,6 +69,6 @@ const CHECKED: Readonly<Record<LoginCheck['status'], string>> = {
 }
 
 export function checkText(check: LoginCheck): string {
-  const { status, reason, fix } = check
-  return `${titleOf(check)} ${CHECKED[status]}${reason === null ? '' : `: ${reason}`}${fix === null ? '' : `\n  ${fix}`}`
+  const { status, reason, hint } = check
+  return `${titleOf(check)} ${CHECKED[status]}${reason === null ? '' : `: ${reason}`}${hint === null ? '' : `\n  ${hint}`}`
 }

@@ -19,7 +19,6 @@ import { checkText, intentText, listText, outcomeText } from './output.ts'
 import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 const SET_UP = 'run this command with the `operator` role'
@@ -135,7 +134,7 @@ async function check(hub: OpenHub, how: CheckOptions, screen: Screen, dryRun?: D
   if (dryRun !== undefined) return concludePreview(hub, [], checks, screen, dryRun)
   for (const one of checks) screen.print(checkText(one))
   if (checks.length === 0) screen.say(noRules())
-  screen.document(withAliases({ checks }, { checks: { fix: 'hint' } }))
+  screen.document({ checks })
   return checks.some(needsAction) ? 1 : 0
 }
 
@@ -154,6 +153,6 @@ async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?:
   for (const { text } of reports.toSorted((a, b) => Number(b.isFine) - Number(a.isFine))) screen.print(text)
   for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
   if (done.rotations.length + done.errors.length === 0) screen.say('no rotations are due')
-  screen.document(withAliases(done, { checks: { fix: 'hint' } }))
+  screen.document(done)
   return done.needsAttention ? 1 : 0
 }

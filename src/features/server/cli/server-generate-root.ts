@@ -23,7 +23,6 @@ import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/un
 import type { GenerateRootFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { errorMessage } from '../../../base/findings/coded-error.ts'
 
 /** Where the server's encrypted data is stored, and which folders may contain its audit logs. */
@@ -43,11 +42,11 @@ export async function generateRoot(options: GenerateRootFlags, screen: Screen): 
     if (out === undefined) {
       // Printing the secret to stdout is the purpose of this command.
       screen.print(token.reveal())
-      screen.document(withAliases({ root_token: token.reveal() }, { root_token: 'token' }))
+      screen.document({ token: token.reveal() })
     } else {
       out.write(`${token.reveal()}\n`)
       screen.say(`wrote the root token to ${shown(out.path)} (readable only by you)`)
-      screen.document(withAliases({ out: out.path }, { out: 'file' }))
+      screen.document({ file: out.path })
     }
   } catch (error) {
     out?.discard()

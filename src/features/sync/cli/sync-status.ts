@@ -3,11 +3,10 @@
  */
 import { fetchSyncHealth } from '../fetch-status.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
-import type { Screen } from '../../../terminal/screen.ts'
+import { type Screen, withMessage } from '../../../terminal/screen.ts'
 import { urlOf } from '../../../terminal/status-listener.ts'
 import { healthText } from './output.ts'
 import type { StatusFlags } from './options.ts'
-import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Returns exit status 1 if sync is failing or if any entries need attention. */
@@ -23,6 +22,6 @@ export async function syncStatus({ listen }: StatusFlags, screen: Screen): Promi
     })
   }
   screen.print(healthText(health))
-  screen.document(withAliases(health, { trouble: MESSAGE }))
+  screen.document({ ...health, trouble: health.trouble && withMessage(health.trouble) })
   return health.status === 'failing' || health.problems > 0 ? 1 : 0
 }

@@ -7,7 +7,6 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { deletedLine } from './output.ts'
 import type { UndeleteFlags } from './options.ts'
 import { plural } from '../../../base/text/plural.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function undelete(pass: string, options: UndeleteFlags, screen: Screen): Promise<number> {
@@ -24,18 +23,17 @@ export async function undelete(pass: string, options: UndeleteFlags, screen: Scr
       signal,
     }),
   )
-  const objects = chosen.flat()
+  const entries = chosen.flat()
   if (isDone)
     screen.say(
-      `restored ${plural(objects.length, 'entry', 'entries')} (sync keeps restored entries in Vault even if Airflow's database does not have them)`,
+      `restored ${plural(entries.length, 'entry', 'entries')} (sync keeps restored entries in Vault even if Airflow's database does not have them)`,
     )
-  const document = {
+  screen.document({
     isDone,
-    objects: objects.map(({ address, version, at }) => ({ address, version, deletedAt: new Date(at).toISOString() })),
-    passes: found.passes.map((one) => ({ pass: passName(one), objects: one.length })),
-  }
-  screen.document(withAliases(document, { objects: 'entries', passes: { objects: 'entries' } }))
-  return isDone || dryRun || objects.length === 0 ? 0 : 1
+    entries: entries.map(({ address, version, at }) => ({ address, version, deletedAt: new Date(at).toISOString() })),
+    passes: found.passes.map((one) => ({ pass: passName(one), entries: one.length })),
+  })
+  return isDone || dryRun || entries.length === 0 ? 0 : 1
 }
 
 async function confirmUndelete(
@@ -43,18 +41,18 @@ async function confirmUndelete(
   options: UndeleteFlags,
   screen: Screen,
 ): Promise<boolean> {
-  const objects = chosen.flat()
-  for (const { address, version } of objects) screen.print(deletedLine(address, version, screen.paint))
+  const entries = chosen.flat()
+  for (const { address, version } of entries) screen.print(deletedLine(address, version, screen.paint))
   for (const pass of passes.filter((one) => !chosen.includes(one))) {
     screen.say(
       `skipping ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (to restore, run ${plenum(`sync undelete ${passName(pass)}`)})`,
     )
   }
-  if (objects.length === 0) {
+  if (entries.length === 0) {
     screen.say('nothing to restore: found no entries that sync deleted')
     return false
   }
-  const what = `restore ${plural(objects.length, 'entry', 'entries')} that sync deleted at ${chosen.map(passName).join(', ')}`
+  const what = `restore ${plural(entries.length, 'entry', 'entries')} that sync deleted at ${chosen.map(passName).join(', ')}`
   if (options.dryRun !== true && (await confirmOrFail(what, options, screen))) return true
   screen.say(options.dryRun === true ? `would ${what}` : 'nothing was changed')
   return false

@@ -75,7 +75,7 @@ export function checkLookup(
     ? explainFailure(failure, backend.kwargsFrom)
     : causesOf(backend, `the settings that ${plenum('airflow config')} prints`)[0]
   return cause
-    ? failed('lookup', `${EFFECTS[source]}: ${cause.text}`, cause.hint)
+    ? failed('lookup', `${EFFECTS[source]}: ${cause.message}`, cause.hint)
     : failed('lookup', EFFECTS[source], trace)
 }
 

@@ -11,7 +11,6 @@ import { watchInterruption } from '../../../terminal/interrupt.ts'
 import { openBrowser } from '../../../terminal/browser.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { UiFlags } from './options.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
 import { usesService } from '../../../core/runtime/with-vault.ts'
 import { servingEndpoint } from '../../../core/runtime/local-vault.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
@@ -87,8 +86,7 @@ async function open(
 ): Promise<void> {
   const link = flags.printLink === true ? handOver?.link.reveal() : undefined
   const environments = handOver?.environments ?? []
-  const document = { page: `${address}/ui/`, signInFile: handOver?.file ?? null, link, environments, alreadyRunning }
-  screen.document(withAliases(document, { page: 'url' }))
+  screen.document({ url: `${address}/ui/`, signInFile: handOver?.file ?? null, link, environments, alreadyRunning })
   if (link !== undefined) return screen.print(link)
   if (flags.url !== undefined)
     return screen.say(`Each user signs in with their own account. Run ${plenum('people')} to list the accounts.`)

@@ -75,5 +75,5 @@ export function checkRules(facts: Facts): DoctorFinding[] {
   const all = RULES.flatMap((rule) =>
     Array.from(rule.check(facts), (hit) => withManagedAdvice(findingOf(rule, hit), facts)),
   )
-  return [...new Map(all.map((found) => [`${found.code} ${found.where} ${found.text}`, found])).values()]
+  return [...new Map(all.map((found) => [`${found.code} ${found.where} ${found.message}`, found])).values()]
 }

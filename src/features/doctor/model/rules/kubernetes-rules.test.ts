@@ -103,7 +103,7 @@ examples(
 it('reports the Secret that contains a key, and the line of an option in a ConfigMap', async () => {
   const text = `kind: Secret\nmetadata: {name: db}\nstringData: {password: Lamp-71x}\n---\nkind: ConfigMap\ndata:\n  airflow.cfg: |\n    [smtp]\n    smtp_password = Lamp-71x\n`
   const facts = await gatherFacts({ paths: ['a.yaml'], read: () => text, isShared: () => true })
-  expect(checkRules(facts).map(({ text, at }) => [text, at?.line])).toEqual([
+  expect(checkRules(facts).map(({ message, at }) => [message, at?.line])).toEqual([
     ['key password of Secret db contains a plaintext password', 3],
     ['AIRFLOW__SMTP__SMTP_PASSWORD contains a plaintext password', 9],
   ])
