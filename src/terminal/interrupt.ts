@@ -31,10 +31,7 @@ export function watchInterruption(
   // Turn off Node's leak warning for more than ten listeners. Every running request listens to this signal, so many
   // listeners are normal.
   setMaxListeners(0, controller.signal)
-  let tell: () => void = () => undefined
-  const arrived = new Promise<void>((resolve) => {
-    tell = resolve
-  })
+  const { promise: arrived, resolve: tell } = Promise.withResolvers<void>()
   const onSignal = (): void => {
     if (controller.signal.aborted) process.exit(STATUS_INTERRUPTED)
     controller.abort(new CommandError('interrupted', 'interrupted', { hint: 'run the command again to resume' }))

@@ -13,7 +13,7 @@ export function parseAddress(address: string | undefined): string {
 }
 
 export function parseUrl(text: string, base?: URL): URL | undefined {
-  return URL.canParse(text, base?.href) ? new URL(text, base) : undefined
+  return URL.parse(text, base?.href) ?? undefined
 }
 
 export function badSetting(setting: string, message: string): VaultUsageError {

@@ -76,8 +76,8 @@ async function findRevoked(
 }
 
 async function digestOf(value: Json, base64: string): Promise<string> {
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0))
+  const bytes = Uint8Array.fromBase64(base64)
   const key = await crypto.subtle.importKey('raw', bytes, { name: 'HMAC', hash: 'SHA-256' }, false, ['sign'])
   const signature = await crypto.subtle.sign('HMAC', key, new TextEncoder().encode(canonicalJson(value)))
-  return Array.from(new Uint8Array(signature, 0, 16), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return new Uint8Array(signature, 0, 16).toHex()
 }

@@ -1,9 +1,7 @@
 /** Rejects with the error from `onTimeout` if `work` takes longer than `ms`. The work itself is not cancelled. */
 export async function withTimeLimit<T>(work: Promise<T>, ms: number, onTimeout: () => Error): Promise<T> {
-  let timer: ReturnType<typeof setTimeout> | undefined
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(onTimeout()), ms)
-  })
+  const { promise: late, reject } = Promise.withResolvers<never>()
+  const timer = setTimeout(() => reject(onTimeout()), ms)
   try {
     return await Promise.race([work, late])
   } finally {

@@ -9,10 +9,7 @@ export class KeyedMutex {
 
   async run<T>(key: string, work: () => T | Promise<T>): Promise<T> {
     const before = this.#last.get(key)
-    let finish = (): void => undefined
-    const mine = new Promise<void>((resolve) => {
-      finish = resolve
-    })
+    const { promise: mine, resolve: finish } = Promise.withResolvers<void>()
     this.#last.set(key, mine)
     try {
       if (before !== undefined) await before

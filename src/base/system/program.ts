@@ -55,12 +55,9 @@ export function startProgram(command: readonly string[], env: NodeJS.ProcessEnv,
   const child = start(command, { ...env, [RUN_VARIABLE]: runId }, options)
   const root = (): number | undefined => ((child.exitCode ?? child.signalCode) === null ? child.pid : undefined)
   const tree = new ProcessTree(runId, root, ownSession ? child.pid : undefined)
-  let fail: (error: unknown) => void = () => undefined
-  const ended = new Promise<ProgramExit>((resolve, reject) => {
-    fail = reject
-    child.once('exit', (status, signal) => resolve(signal ?? status ?? 1))
-    child.on('error', (cause) => reject(notStarted(command, cause)))
-  })
+  const { promise: ended, resolve, reject: fail } = Promise.withResolvers<ProgramExit>()
+  child.once('exit', (status, signal) => resolve(signal ?? status ?? 1))
+  child.on('error', (cause) => fail(notStarted(command, cause)))
   return {
     ended,
     // Signal only the main process, so that the program controls the order in which its workers stop.

@@ -35,9 +35,5 @@ export function generateValue({ length, alphabet }: Recipe, random: (bytes: numb
 
 /** Returns 32 random bytes in padded base64url, the only format that Airflow accepts. */
 export function generateFernetKey(random: (bytes: number) => Uint8Array): Sensitive<string> {
-  return sensitive(
-    btoa(String.fromCharCode(...random(32)))
-      .replaceAll('+', '-')
-      .replaceAll('/', '_'),
-  )
+  return sensitive(random(32).toBase64({ alphabet: 'base64url' }))
 }

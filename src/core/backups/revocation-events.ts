@@ -70,7 +70,7 @@ function parseEvent(stored: unknown): RevocationEvent | undefined {
 }
 
 export function newEvent(revocation: Revocation, at: number, random: Uint8Array): RevocationEvent {
-  return { ...revocation, id: Array.from(random, (byte) => byte.toString(16).padStart(2, '0')).join(''), at }
+  return { ...revocation, id: random.toHex(), at }
 }
 
 /** Merges event lists and removes duplicates by ID. */

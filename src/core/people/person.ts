@@ -149,8 +149,7 @@ export function isSessionOf({ path, displayName }: TokenInfo, { mount, name }: U
 
 /** Generates a password from 32 random bytes, encoded as base64url. */
 function randomPassword(): string {
-  const base64 = btoa(String.fromCodePoint(...crypto.getRandomValues(new Uint8Array(32))))
-  return base64.replaceAll('+', '-').replaceAll('/', '_').replace('=', '')
+  return crypto.getRandomValues(new Uint8Array(32)).toBase64({ alphabet: 'base64url', omitPadding: true })
 }
 
 /** Validates a user name and returns it in lower case, as Vault stores it. @throws {CommandError} */

@@ -70,8 +70,7 @@ export class BorrowedStore {
   }
 
   #borrow(): Loan {
-    let announce: (server: Unlisted) => void
-    const started = new Promise<Unlisted>((resolve) => (announce = resolve))
+    const { promise: started, resolve: announce } = Promise.withResolvers<Unlisted>()
     const served = this.#whileStopped(async (server) => {
       announce(server)
       // Check and set `isEnding` in one synchronous step, so that no caller can start using the server in between.
