@@ -31,8 +31,8 @@ class SlowFirst extends BaseSequencer {
 }
 
 /**
- * The integration suites that ask any server. Left out: `plenum-status` and `framing-fuzz`, which ask for what Plenum's own
- * server alone has or logs; `sync-gone`, `sync-kill` and `sync-outages`, for most of their minutes are spent with databases.
+ * The integration suites that ask any server. Left out: `framing-fuzz`, which asks for what Plenum's own
+ * server alone logs; `sync-gone`, `sync-kill` and `sync-outages`, for most of their minutes are spent with databases.
  * A case that another server cannot pass skips itself there and says why.
  */
 const ALSO_ON_VAULT = [
@@ -72,7 +72,6 @@ const ALSO_ON_VAULT = [
   'exposures',
   'revoke',
   'revoke-races',
-  'key-rotation',
   'role-table',
   'rotation',
   'rotation-admin',
@@ -85,21 +84,13 @@ const ALSO_ON_VAULT = [
   'sync-calls',
   'sync-teams',
   'sys-access',
-  'sys-config',
-  'sys-facts',
-  'sys-help',
-  'sys-loggers',
   'sys-mounts',
-  'sys-parameters',
-  'sys-password-policies',
-  'sys-quotas',
   'team-trust',
   'teams',
   'teams-moves',
   'teams-same-id',
   'templates',
   'tokens',
-  'tools',
   'ui-hand-over',
   'ui-local',
   'userpass',
@@ -154,7 +145,7 @@ const ALSO_ON_OPENBAO = [
   'test/features/entries/changes.test.ts',
   'test/features/credentials/host-logins.test.ts',
   'test/features/revoke/exposures.test.ts',
-  'test/server/{approle,audit,key-rotation,kv-listing,kv1,leases,security-requests,security-tokens,sys-facts,tools,vault-api}.test.ts',
+  'test/server/{approle,audit,kv-listing,kv1,leases,security-requests,security-tokens,vault-api}.test.ts',
 ]
 
 function withOwn(server: 'vault' | 'openbao'): InlineConfig {
@@ -226,9 +217,9 @@ const config: ViteUserConfig = defineConfig({
       ...(process.env['PLENUM_TEST_ENGINE_RESTART']
         ? [pooled('reboot', ['test/containers/reboot.soak.ts'], { testTimeout: 1_800_000 })]
         : []),
-      ...(['CLUSTER', 'EARLIER', 'YEAR', 'DRILL'].some((name) => process.env[`PLENUM_TEST_${name}`])
+      ...(['CLUSTER', 'YEAR', 'DRILL'].some((name) => process.env[`PLENUM_TEST_${name}`])
         ? [
-            pooled('hosts', ['test/containers/{cluster,cluster-routine,incidents,move,rekey,upgrade,year}.soak.ts'], {
+            pooled('hosts', ['test/containers/{cluster,cluster-routine,incidents,rekey,year}.soak.ts'], {
               testTimeout: 1_500_000,
             }),
           ]

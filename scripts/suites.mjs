@@ -71,7 +71,7 @@ export const MAIN_PATHS = {
   publish: ['publish/publish'],
   revoke: ['revoke/revoke'],
   rotate: ['rotate/stages'],
-  server: ['server/audit-server'],
+  server: ['server/audit-server', 'server/built-in-server'],
   services: ['services/services'],
   sync: ['sync/sync-once'],
   test: ['test/test-as-person'],

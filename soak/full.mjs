@@ -11,7 +11,7 @@ import { Account } from './ledger.mjs'
 import { Life } from './life.mjs'
 import { randomOf } from './random.mjs'
 import { kv1Secret, kv2Secret } from './things-kv.mjs'
-import { policy, tokenRole } from './things-system.mjs'
+import { policy } from './things-system.mjs'
 import { approle, tokenFamily, tokenUses, wrapped } from './things-tokens.mjs'
 
 const MIB = 1024 * 1024
@@ -58,7 +58,6 @@ export async function full({ rounds, seed, note, print }) {
     ...each(2, approle),
     ...each(2, wrapped),
     ...each(1, policy),
-    ...each(1, tokenRole),
   ]
   const accounts = things.map((thing) => new Account(thing, seed))
   const checkAll = (life) => Promise.all(accounts.map((account) => account.check(life)))

@@ -9,7 +9,7 @@ import { Account, Loss } from './ledger.mjs'
 import { Gone, Life } from './life.mjs'
 import { randomOf } from './random.mjs'
 import { kv1Secret, kv2Secret } from './things-kv.mjs'
-import { authMount, kvMount, policy, rateLimit, rotation, tokenRole, user } from './things-system.mjs'
+import { authMount, kvMount, policy, user } from './things-system.mjs'
 import { approle, tokenFamily, tokenUses, wrapped } from './things-tokens.mjs'
 
 function things() {
@@ -22,12 +22,9 @@ function things() {
     ...each(3, approle),
     ...each(3, wrapped),
     ...each(2, policy),
-    ...each(1, tokenRole),
-    ...each(1, rateLimit),
     ...each(1, user),
     ...each(2, kvMount),
     ...each(1, authMount),
-    rotation(),
   ]
 }
 

@@ -13,7 +13,7 @@ import { full } from './full.mjs'
 import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
-import { incidents, move, production, rekey, routine, upgrade, year } from './on-hosts.mjs'
+import { incidents, production, rekey, routine, year } from './on-hosts.mjs'
 import { contract, kubernetes, pods, reboot } from './on-platform.mjs'
 import { realSimulation, simulation } from './simulation.mjs'
 import { tokens } from './tokens.mjs'
@@ -35,8 +35,6 @@ const PARTS = {
   year,
   incidents,
   rekey,
-  upgrade,
-  move,
   pods,
   contract,
   kubernetes,

@@ -1,6 +1,6 @@
 /**
- * Kills the server (kill -9) during rare operations: initialising the store, changing the unseal key, and upgrading a
- * mount to KV version 2. After each kill, the operation must be either complete or not started.
+ * Kills the server (kill -9) during rare operations: initialising the store, and upgrading a mount
+ * to KV version 2. After each kill, the operation must be either complete or not started.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -71,52 +71,6 @@ async function whileInitializing(kills, random, seed) {
   return found
 }
 
-/** Kills the server during a rekey. The old unseal key stays valid until the new key is submitted for verification. */
-async function whileRekeying(kills, random, seed) {
-  const place = newPlace()
-  const found = { old: 0, new: 0 }
-  let life = await new Life(place).ready
-  const token = life.token
-  await life.must('POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
-  await life.must('POST', 'secret/data/one', { data: { n: 1 } })
-  let { key } = JSON.parse(readFileSync(place.keyFile, 'utf8'))
-  for (let done = 0; done < kills; done += 1) {
-    const asRoot = { token }
-    const { nonce } = await life.must(
-      'PUT',
-      'sys/rekey/init',
-      { secret_shares: 1, secret_threshold: 1, require_verification: true },
-      asRoot,
-    )
-    const made = await life.must('PUT', 'sys/rekey/update', { key, nonce }, asRoot)
-    const next = made.keys[0]
-    const acknowledged = await killIn(life, random() * 5, () =>
-      life.must('PUT', 'sys/rekey/verify', { key: next, nonce: made.verification_nonce }, asRoot),
-    )
-    life = await new Life(place, { sealed: true }).ready
-    const opens = async (one) => {
-      const { status, body } = await life.ask('PUT', 'sys/unseal', { key: one }, { token: '' })
-      if (status === 400 && /invalid key/.test(JSON.stringify(body))) return false
-      if (status !== 200) throw new Error(`unseal: ${status} ${JSON.stringify(body)}`)
-      return !body.sealed
-    }
-    const byOld = await opens(key)
-    const byNew = byOld ? false : await opens(next)
-    const right = acknowledged === undefined ? byOld || byNew : byNew
-    if (!right)
-      throw new Error(
-        `rekey, kill ${done + 1} of seed ${seed}: acknowledged ${acknowledged !== undefined}, old key unseals ${byOld}, new key ${byNew}`,
-      )
-    const { data } = await life.must('GET', 'secret/data/one', undefined, asRoot)
-    if (data.data.n !== 1) throw new Error(`rekey, kill ${done + 1} of seed ${seed}: a secret has changed`)
-    found[byOld ? 'old' : 'new'] += 1
-    if (byNew) key = next
-  }
-  await life.kill()
-  rmSync(place.folder, { recursive: true })
-  return found
-}
-
 const SECRETS = 300
 
 async function whileUpgrading(kills, random, seed) {
@@ -169,11 +123,6 @@ export async function moments({ kills: wanted, seed, note, print }) {
     `| initialisation | ${kills} | ${init.uninitialised} times an empty store, ${init.initialised} times a complete one |`,
   )
   note('moments: init')
-  const rekey = await whileRekeying(kills, randomOf(seed, 'rekey'), seed)
-  print(
-    `| a rekey, at its verification | ${kills} | ${rekey.old} times the old key unseals, ${rekey.new} times the new one; never neither, and never the old one after the response |`,
-  )
-  note('moments: rekey')
   const upgrade = await whileUpgrading(kills, randomOf(seed, 'upgrade'), seed)
   print(
     `| KV version 1 to 2, ${SECRETS} secrets | ${kills} | ${upgrade.version1} times version 1, ${upgrade.version2} times version 2; every secret each time |\n`,

@@ -1,13 +1,6 @@
 /** The parts that run on hosts with systemd, in containers. */
-import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { cache, root, run } from '../scripts/setup.mjs'
-
-/** The last commit whose guide installed the server by hand. */
-const EARLIER = '21710c75'
-/** The last release whose guide installed the built-in server. */
-const BUILT_IN = '3e5b0e95'
+import { spawnSync } from 'node:child_process'
+import { root } from '../scripts/setup.mjs'
 
 export function production({ server, note, print }) {
   if (hasHosts('production', note) && passes('cluster', { PLENUM_TEST_CLUSTER: server }))
@@ -34,16 +27,6 @@ export function rekey({ note, print }) {
     print('After a rekey and the loss of the server and the laptop, a task opened its database.')
 }
 
-export function upgrade({ note, print }) {
-  if (hasHosts('upgrade', note) && passes('upgrade', { PLENUM_TEST_EARLIER: buildCommit(EARLIER) }))
-    print(`An installation by the guide of ${EARLIER} was upgraded without a change in Airflow.`)
-}
-
-export function move({ note, print }) {
-  if (hasHosts('move', note) && passes('move', { PLENUM_TEST_EARLIER: buildCommit(BUILT_IN) }))
-    print(`The built-in server of ${BUILT_IN} moved to OpenBao, and a task opened its database.`)
-}
-
 function atEngine(args, options) {
   const wrapper = process.env.PLENUM_TEST_CONTAINERS_WRAPPER
   const [program, ...rest] = wrapper ? [wrapper, ...args] : args
@@ -61,18 +44,4 @@ function passes(name, settings) {
   const hasPassed = atEngine(args, { env: { ...process.env, ...settings }, stdio: ['ignore', 2, 2] })
   if (!hasPassed) process.exitCode = 1
   return hasPassed
-}
-
-/** Returns a built checkout of an earlier commit. Its build replaces the linked packages if it needs other versions. */
-function buildCommit(commit) {
-  const folder = join(cache, `commit-${commit}`)
-  if (existsSync(folder)) return folder
-  const fresh = `${folder}.part`
-  rmSync(fresh, { recursive: true, force: true })
-  mkdirSync(fresh)
-  run('tar', ['-xC', fresh], { input: execFileSync('git', ['archive', commit], { cwd: root, maxBuffer: 2 ** 28 }) })
-  run('cp', ['--archive', '--link', 'node_modules/.', join(fresh, 'node_modules')])
-  run(process.execPath, ['scripts/build.mjs'], { cwd: fresh })
-  renameSync(fresh, folder)
-  return folder
 }

@@ -1,4 +1,4 @@
-/** Policies, roles, quotas, users, mounts and the encryption key, each as a `Thing` for `ledger.mjs`. */
+/** Policies, users and mounts, each as a `Thing` for `ledger.mjs`. */
 
 /**
  * An item that is always written as a whole. State: `null` if it does not exist, or the number in it.
@@ -37,23 +37,6 @@ export const policy = (name) =>
     path: `sys/policies/acl/${name}`,
     body: (n) => ({ policy: `path "soak/${n}" { capabilities = ["read"] }` }),
     numberIn: (data) => /soak\/(\d+)"/.exec(data.policy)?.[1],
-  })
-
-export const tokenRole = (name) =>
-  document({
-    name: `token role ${name}`,
-    path: `auth/token/roles/${name}`,
-    body: (n) => ({ allowed_policies: [`p${n}`] }),
-    numberIn: (data) => data.allowed_policies[0].slice(1),
-  })
-
-export const rateLimit = (name) =>
-  document({
-    name: `rate limit ${name}`,
-    path: `sys/quotas/rate-limit/${name}`,
-    // The limit is far above this test's request rate.
-    body: (n) => ({ rate: 1_000_000 + n }),
-    numberIn: (data) => data.rate - 1_000_000,
   })
 
 /** A userpass user. The password and policies are stored in a single write. */
@@ -104,20 +87,12 @@ export function kvMount(name) {
         send: (life) => life.must('POST', `sys/mounts/${state.at}/tune`, { description }),
       }
     }
-    if (roll < 0.75 && state.version === 1)
+    if (roll < 0.85 && state.version === 1)
       return {
         label: 'upgrade to version 2',
         to: { ...state, version: 2 },
         send: (life) => life.must('POST', `sys/mounts/${state.at}/tune`, { options: { version: '2' } }),
       }
-    if (roll < 0.9) {
-      const at = places.find((place) => place !== state.at)
-      return {
-        label: `move to ${at}`,
-        to: { ...state, at },
-        send: (life) => life.must('POST', 'sys/remount', { from: state.at, to: at }),
-      }
-    }
     return { label: 'unmount', to: null, send: (life) => life.must('DELETE', `sys/mounts/${state.at}`) }
   }
 
@@ -203,20 +178,5 @@ export function authMount(name) {
       const look = token === '' ? undefined : await life.ask('GET', 'auth/token/lookup-self', undefined, { token })
       return { mounted: data[`${path}/`] !== undefined, token, alive: look?.status === 200 }
     },
-  }
-}
-
-/** The rotation of the encryption key. State: the number (term) of the active key. */
-export function rotation() {
-  return {
-    name: 'rotation',
-    first: 1,
-    next: (term, random) => ({
-      label: `rotation to term ${term + 1}`,
-      to: term + 1,
-      send: (life) => life.must('PUT', 'sys/rotate'),
-      pause: 100 + random.below(400),
-    }),
-    observe: async (life) => (await life.must('GET', 'sys/key-status')).data.term,
   }
 }

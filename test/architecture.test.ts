@@ -57,21 +57,18 @@ const TABLE = parseTable({
   vault:
     'node:crypto node:events node:fs node:fs/promises node:net node:os node:path node:timers/promises node:tls undici',
   server: 'server/*',
-  'server/audit': 'base/system node:dgram node:fs node:fs/promises node:net node:path node:timers/promises lru-cache',
+  'server/audit': 'node:fs node:timers/promises lru-cache',
   'server/auth': 'server/token node:crypto lru-cache',
   'server/barrier': 'node:crypto lru-cache',
-  'server/config': 'server/hcl server/http server/logical node:net',
-  'server/core': 'server/* node:crypto node:os node:path',
+  'server/core': 'server/* node:crypto node:path',
   'server/engines': 'lru-cache',
-  'server/engines/system': 'server/policy server/quota server/seal server/token',
+  'server/engines/system': 'server/policy server/token',
   'server/hcl': '',
-  'server/http':
-    'server/core server/logical node:buffer node:fs node:http node:http2 node:https node:net node:stream node:tls',
+  'server/http': 'server/core server/logical node:buffer node:events node:http node:https node:net node:stream',
   'server/identity': 'node:crypto lru-cache',
   'server/logical': 'node:net',
   'server/policy': 'server/hcl lru-cache',
-  'server/quota': 'lru-cache',
-  'server/seal': 'base/system server/barrier node:crypto node:fs node:path openpgp shamir-secret-sharing',
+  'server/seal': 'base/system server/barrier node:crypto node:fs node:path shamir-secret-sharing',
   'server/snapshot': 'server/storage node:crypto node:stream node:stream/promises node:zlib',
   'server/storage': 'base/system node:crypto node:fs node:path node:timers/promises node:zlib lmdb',
   'server/token': 'lru-cache',
@@ -83,7 +80,7 @@ const TABLE = parseTable({
     'airflow airflow/detect hub sources/dags sources/read/airflow-db sources/read/vault node:path jsonc-parser yaml',
   'sources/read/airflow-db': 'airflow airflow/db sources/read',
   'sources/read/vault': 'airflow hub sources/read vault',
-  'core/access': 'hub server/policy',
+  'core/access': 'hub server/logical server/policy',
   'core/admin': 'airflow core/apply core/credentials core/plan core/runtime hub vault',
   'core/apply': 'core/plan core/records core/store hub vault node:path zod',
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
@@ -204,7 +201,7 @@ const TERMINAL_PACKAGES = ['commander', '@clack/prompts']
  * Server parts that may not import the server's shared contracts by default, because they are layered below or in front
  * of them.
  */
-const STANDALONE = new Set(['config', 'hcl', 'http', 'logical', 'snapshot', 'storage'])
+const STANDALONE = new Set(['hcl', 'http', 'logical', 'snapshot', 'storage'])
 
 function parseTable(rows) {
   return new Map(Object.entries(rows).map(([part, allowed]) => [part, allowed.split(' ').filter(Boolean)]))

@@ -8,7 +8,6 @@ import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
 import { buildProgram } from '../src/cli/program.ts'
 import { commandsPage } from '../src/cli/reference.ts'
-import { withDoubleDashes } from '../src/cli/single-dash.ts'
 import { GROUPS } from '../src/base/findings/catalogue.ts'
 import { withTables } from '../src/base/findings/tables.ts'
 import { formatHubMessage, loadHub } from '../src/hub/index.ts'
@@ -245,8 +244,7 @@ describe('commands', async () => {
     .filter(({ words }) => words[0] === 'plenum' && /^[a-z-]/.test(words[1] ?? ''))
 
   /** Returns the problem with a `plenum` command line, or `undefined` if it is valid. */
-  function complaint([, ...typed]: readonly string[]): string | undefined {
-    const words = withDoubleDashes(typed, new Set())
+  function complaint([, ...words]: readonly string[]): string | undefined {
     let command: Command = program
     // What follows `--` belongs to another program.
     const rest = words.slice(0, words.includes('--') ? words.indexOf('--') : undefined)

@@ -52,13 +52,6 @@ const COMPARED: Readonly<Record<string, string>> = {
   'seal/quorum.ts: const known = this.#given.filter((other) => other.length === share.length && timingSafeEqual(other, share))':
     'lengths',
   'seal/key-file.ts: const same = there.length === key.length && timingSafeEqual(there, key)': 'lengths',
-  'seal/rekey.ts: if (nonce !== current.nonce)': 'only identifies the attempt, and is returned to any caller',
-  'seal/rekey.ts: if (nonce !== pending.nonce)': 'as above',
-  "seal/root-generation.ts: if (attempt?.nonce !== nonce) throw invalidRequest('no root generation in progress')":
-    'as above',
-  'seal/root-generation.ts: if (nonce !== current.nonce)': 'as above',
-  "seal/root-generation.ts: if (bytes.length !== otp.length) throw new Error('a root token and its one-time password differ in length')":
-    'lengths',
   'token/token-store.ts: if (time === undefined || key !== expiryKey(time, id)) stale.push(key)': 'a key of the store',
 }
 
@@ -68,13 +61,7 @@ const AS_TEXT = /toString\('(?:hex|base64|base64url|latin1|binary)'\)|digest\('/
 const HAS_KEYS = /^(?:barrier|seal|core|engines\/system)\//
 /** The allowed conversions to strings, by file: the number of lines and what they convert. */
 const TEXTS: Readonly<Record<string, readonly [lines: number, what: string]>> = {
-  'core/status.ts': [3, 'the shares of a new store, which the response must contain; a root token for a PGP key'],
-  'engines/system/rekey.ts': [
-    3,
-    'the new shares, which the response must contain; their backup, encrypted for PGP keys',
-  ],
-  'seal/rekey.ts': [1, 'the backup of shares, encrypted for PGP keys'],
-  'seal/root-generation.ts': [2, 'a root token under its one-time password, or for a PGP key'],
+  'core/status.ts': [2, 'the shares of a new store, which the response must contain'],
   'barrier/names.ts': [2, 'names of entries, encrypted'],
   'core/audit-devices.ts': [1, 'a device’s salt, stored behind the barrier: it hashes what the log shows'],
   'core/mounts.ts': [1, 'accessors of mounts'],

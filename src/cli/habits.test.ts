@@ -32,7 +32,6 @@ const READ_ONLY = [
   'people',
   'people list',
   'plan',
-  'server status',
   'show',
   'status',
   'sync status',

@@ -21,20 +21,18 @@ async function plenum(line, env = {}, terminal = {}) {
 afterEach(() => vi.unstubAllEnvs())
 
 it('isolates the environments and streams of concurrent runs', async () => {
-  const [level, format] = await Promise.all([
-    plenum('server', { VAULT_LOG_LEVEL: 'loud' }),
-    plenum('server --json', { VAULT_LOG_FORMAT: 'xml' }),
+  const [text, json] = await Promise.all([
+    plenum('agent --role airflow', { PLENUM_CREDENTIALS: '/nowhere' }),
+    plenum('agent --role airflow --json --hub /nowhere'),
   ])
-  expect(level).toEqual({ status: 2, stdout: '', stderr: expect.stringContaining("'loud' from env 'VAULT_LOG_LEVEL'") })
-  expect(JSON.parse(format.stdout).errors[0].message).toContain("'xml' from env 'VAULT_LOG_FORMAT'")
-  expect(level.stderr).not.toContain('xml')
-  expect(format.stderr).not.toContain('loud')
+  expect(text).toEqual({ status: 2, stdout: '', stderr: expect.stringContaining("'PLENUM_CREDENTIALS'") })
+  expect(JSON.parse(json.stdout).errors[0].message).toContain('/nowhere')
+  expect(json.stdout + json.stderr).not.toContain('PLENUM_CREDENTIALS')
 })
 
-it("ignores the process's variables, and prefers an option to its variable", async () => {
-  vi.stubEnv('VAULT_LOG_FORMAT', 'xml')
-  const { stderr } = await plenum('server --log-level info start', { VAULT_LOG_LEVEL: 'loud' })
-  expect(stderr).toContain("unknown command 'start'")
+it("ignores the process's variables", async () => {
+  vi.stubEnv('PLENUM_CREDENTIALS', '/nowhere')
+  expect((await plenum('agent --role airflow --hub /nowhere')).status).toBe(1)
 })
 
 it('reports which variable conflicts with an option', async () => {

@@ -1,10 +1,10 @@
 /** Parses a command line, runs one command, and turns every failure into messages and an exit status. */
-import { type Command, CommanderError } from 'commander'
+import { CommanderError } from 'commander'
 import { describeFailure } from '../base/findings/failure.ts'
 import { buildProgram, rejectStrayFlags } from './program.ts'
 import type { Io } from '../terminal/io.ts'
 import { createScreen } from '../terminal/screen.ts'
-import { withDoubleDashes } from './single-dash.ts'
+import { rejectVaultFlags } from './vault-flags.ts'
 
 /**
  * Runs one command line and returns the exit status. `argv` contains the arguments after `plenum`.
@@ -22,7 +22,8 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       program.outputHelp({ error: true })
       return 2
     }
-    const words = withDoubleDashes(withDeepHelp(argv), switchesOf(program, 'server'))
+    const words = withDeepHelp(argv)
+    rejectVaultFlags(words)
     rejectStrayFlags(program, words)
     await program.parseAsync(words, { from: 'user' })
     return status
@@ -42,10 +43,4 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
 function withDeepHelp(argv: readonly string[]): string[] {
   const [first, ...words] = argv
   return first === 'help' && words.length > 1 ? [...words, '--help'] : [...argv]
-}
-
-/** Returns the names of a command's long options that take no value. */
-function switchesOf(program: Command, name: string): ReadonlySet<string> {
-  const options = program.commands.find((command) => command.name() === name)?.options ?? []
-  return new Set(options.filter(({ required, optional }) => !required && !optional).map((option) => option.name()))
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseDuration, parseMebibytes, parseMoment, parseHostAndPort, parsePort } from './arguments.ts'
+import { parseDuration, parseMoment, parseHostAndPort, parsePort } from './arguments.ts'
 
 describe('parseDuration', () => {
   it.each([
@@ -100,18 +100,5 @@ describe('parsePort', () => {
 
   it.each(['', '-1', '65536', '80a', '1.5', '0x50', ' 80'])('rejects %s', (text) => {
     expect(() => parsePort(text)).toThrow('Expected a port from 0 to 65535')
-  })
-})
-
-describe('parseMebibytes', () => {
-  it.each([
-    ['0', 0],
-    ['64', 64],
-  ])('accepts %s', (text, size) => {
-    expect(parseMebibytes(text)).toBe(size)
-  })
-
-  it.each(['', '-1', '1.5', '64MiB', '12345678'])('rejects "%s"', (text) => {
-    expect(() => parseMebibytes(text)).toThrow('Expected a whole number of MiB')
   })
 })

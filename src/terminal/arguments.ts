@@ -9,11 +9,6 @@ export function parsePort(text: string): number {
   return value
 }
 
-export function parseMebibytes(text: string): number {
-  if (/^\d{1,7}$/.test(text)) return Number(text)
-  throw new InvalidArgumentError('Expected a whole number of MiB.')
-}
-
 export function parseVersion(text: string): string {
   if (/^\d+\.\d+(\.\d+)?$/.test(text)) return text
   throw new InvalidArgumentError('Expected a version such as 3.4 or 4.8.4.')

@@ -22,7 +22,7 @@ export function reasonOf(error: unknown): string {
 /**
  * Returns the error's stack frames, such as `at Core.handle (…/core.js:12:3)`, innermost first and without the message.
  */
-export function stackFramesOf(error: unknown): readonly string[] {
+function stackFramesOf(error: unknown): readonly string[] {
   if (!(error instanceof Error)) return []
   const { message, stack = '' } = error
   // Skip the error's message, because a line of the message may look like a stack frame.

@@ -17,15 +17,13 @@ const full = Object.assign(new Error('no space left'), { code: 'ENOSPC' })
 
 it('reports errors from the in-process server', () => {
   const { told, server } = plant()
-  server({ kind: 'unsealed' })
   server({ kind: 'internal-error', error: full, requestId: 'r' })
   server({ kind: 'audit-failed', path: 'file/', error: full })
-  server({ kind: 'audit-notice', severity: 'warn', text: 'little room' })
-  server({ kind: 'audit-notice', severity: 'info', text: 'room again' })
+  server({ kind: 'audit-recovered', path: 'file/', refused: 2 })
   expect(told).toEqual([
     'internal error: no space left',
     'audit device file/ cannot write entries, so requests are rejected unless another device records them: no space left',
-    'little room',
+    'audit device file/ has recovered; requests made during the failure are missing from its log',
   ])
 })
 

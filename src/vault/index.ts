@@ -107,7 +107,6 @@ export {
 export { openSecrets, type ServiceField, type ServiceOptions, type ServiceSecrets } from './service.ts'
 export { disableLockout, disableLockoutCommand, listLockedOut } from './lockout.ts'
 export { restoreSnapshot, saveSnapshot } from './snapshot.ts'
-export { type AuditDeviceHealth, type ServerStatus, serverStatus } from './server-status.ts'
 export {
   type AuthMountInfo,
   capabilitiesSelf,

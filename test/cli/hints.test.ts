@@ -14,7 +14,7 @@ usePlaces()
 let address: string
 let root: VaultClient
 beforeAll(async () => {
-  const flags = ['--dev', '--dev-root-token-id=root', '--dev-listen-address=127.0.0.1:0']
+  const flags = ['--dev', '--dev-root-token-id=root', '--port=0']
   ;({ address } = await launchServer(flags, { folder: work, until: /^Root Token: .*$/m }))
   root = new VaultClient({ address, tokens: staticToken(sensitive('root')) })
 })

@@ -14,8 +14,8 @@ export interface Block {
 }
 
 /** Returns the page from one heading, or from its top, up to another heading, or up to the next one of that level. */
-export function pagePart(file: string, { from, to = '## ' }: { from?: string; to?: string }, checkout = root): string {
-  const page = readFileSync(join(checkout, 'docs', file), 'utf8')
+export function pagePart(file: string, { from, to = '## ' }: { from?: string; to?: string }): string {
+  const page = readFileSync(join(root, 'docs', file), 'utf8')
   const start = from === undefined ? 0 : page.indexOf(`\n${from}\n`)
   const end = page.indexOf(`\n${to}`, start + 1)
   if (start < 0 || end < 0) throw new Error(`${file} has no heading ${start < 0 ? from : to}`)

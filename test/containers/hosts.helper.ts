@@ -99,8 +99,6 @@ export interface Host {
   asAirflow(this: void, script: string): Promise<Ran>
   /** The journal of all boots, for one unit or pattern, or for the whole host. */
   journal(this: void, unit?: string): Promise<string>
-  /** Replaces the installed Plenum with the build in a checkout, as an upgrade does. */
-  installPlenum(this: void, from: string): void
   reboot(this: void): Promise<void>
   delete(this: void): Promise<void>
 }
@@ -130,8 +128,8 @@ export function newSite(id: string = `plenum-site-${randomBytes(4).toString('hex
   async function boot(short: string, roles: readonly Role[]): Promise<Host> {
     const name = `${short}.example.com`
     const installed = join(folder, short)
-    const host = hostIn(`${id}-${short}`, name, roles.includes('operator') ? 'operator' : 'root', installed)
-    host.installPlenum(root)
+    const host = hostIn(`${id}-${short}`, name, roles.includes('operator') ? 'operator' : 'root')
+    placePackage(root, installed)
     await succeed([
       ...'run --detach --cgroupns=private --cap-add=SYS_ADMIN --cap-add=IPC_LOCK --cap-drop=MKNOD'.split(' '),
       ...'--security-opt=seccomp=unconfined --tmpfs=/run --tmpfs=/run/lock'.split(' '),
@@ -175,7 +173,7 @@ function engineVolumes(): string[] {
 const IN_AIRFLOW_SERVICE = `mapfile -d '' settings </proc/"$(systemctl show --value -p MainPID airflow)"/environ
 exec env -i "\${settings[@]}" bash -e -o pipefail`
 
-function hostIn(container: string, name: string, usualUser: string, installed: string): Host {
+function hostIn(container: string, name: string, usualUser: string): Host {
   const exec = (script: string, user: string = usualUser): string[] => {
     const shell = ['bash', '-e', '-o', 'pipefail', '-c', `cd ~/hub 2>/dev/null || cd ~ 2>/dev/null || cd /\n${script}`]
     return ['exec', '--interactive', `--user=${user}`, `--env=USER=${user}`, container, ...shell]
@@ -191,7 +189,6 @@ function hostIn(container: string, name: string, usualUser: string, installed: s
       const only = unit === undefined ? '' : `--unit='${unit}'`
       return (await host.run(`journalctl --no-pager --all ${only}`, { user: 'root' })).stdout
     },
-    installPlenum: (from) => placePackage(from, installed),
     async reboot() {
       await succeed(['restart', '--time=120', container])
       await booted(host)

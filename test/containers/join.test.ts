@@ -11,20 +11,21 @@ async function statusOn(host: Host): Promise<string> {
   return JSON.stringify(JSON.parse((await host.attempt('plenum status --json')).stdout).sections)
 }
 
-const SET_UP = `plenum server install --host airflow.example.com --yes
-mkdir ~/hub && cd ~/hub && age-keygen -o ~/key && echo made-up-admin-password >~/password
+const SET_UP = `mkdir ~/hub && cd ~/hub && age-keygen -o ~/key && echo made-up-admin-password >~/password
 cat >plenum.yaml <<END
 version: 1
 hub: demo
 airflow: { version: "3.4", provider: "4.8", backend: plenum }
 environments:
-  dev: { vault: { address: "https://airflow.example.com:8200", ca_cert: /etc/plenum/ca.pem } }
+  dev: { vault: { address: "https://airflow.example.com:8200", ca_cert: cluster/dev/ca.pem } }
 projects:
   shop:
     variables: { day: monday }
     secrets: { api: { key: { generate: {} } } }
     env_vars: { API_KEY: { secret: api, field: key } }
 END
+plenum cluster config -e dev --server openbao --node airflow.example.com
+plenum cluster export bao-1 -e dev | plenum server install --from - --yes
 plenum cluster init --holder "$(age-keygen -y ~/key)"
 plenum cluster harden --identity ~/key --password-file ~/password --yes
 plenum up --yes
@@ -36,7 +37,7 @@ it('joins only if Airflow can read, reports its lookups, and needs one restart t
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()
   onTestFinished(site.remove)
-  const [host] = await site.start({ airflow: ['airflow'] })
+  const [host] = await site.start({ airflow: ['airflow', 'openbao'] })
   await host.run(SET_UP)
   const invite = async () => (await host.run('plenum credentials invite --host airflow.example.com')).stdout
   const join = (stdin: string, flags = '', user = 'root') =>

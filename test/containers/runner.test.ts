@@ -4,9 +4,7 @@ import { newSite, NO_HOSTS } from './hosts.helper.ts'
 
 const UNIT = 'plenum-runner-demo-dev'
 
-const SET_UP = `plenum server install --host vault.example.com --yes
-mkdir ~/hub && cd ~/hub && age-keygen -o ~/key && echo made-up-admin-password >~/password
-cp /etc/plenum/ca.pem .
+const SET_UP = `mkdir ~/hub && cd ~/hub && age-keygen -o ~/key && echo made-up-admin-password >~/password
 cat >plenum.yaml <<END
 version: 1
 hub: demo
@@ -14,11 +12,13 @@ teams: apart
 airflow: { version: "3.4", provider: "4.8" }
 environments:
   dev:
-    vault: { address: "https://vault.example.com:8200", ca_cert: ca.pem }
+    vault: { address: "https://vault.example.com:8200", ca_cert: cluster/dev/ca.pem }
 projects:
   shop:
     variables: { day: monday }
 END
+plenum cluster config -e dev --server openbao --node vault.example.com
+plenum cluster export bao-1 -e dev | plenum server install --from - --yes
 plenum cluster init --holder "$(age-keygen -y ~/key)"
 plenum cluster harden --identity ~/key --password-file ~/password --yes
 plenum up --yes`
@@ -30,10 +30,13 @@ it('applies without variables, renews itself, shares no host, and is missed when
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()
   onTestFinished(site.remove)
-  const [vault, runner] = await site.start({ vault: [], runner: [] })
+  const [vault, runner] = await site.start({ vault: ['openbao'], runner: [] })
   await vault.run(SET_UP)
   await runner.run('useradd --create-home jobs')
-  await runner.run(CHECKOUT, { user: 'jobs', stdin: (await vault.run('tar c plenum.yaml ca.pem | base64')).stdout })
+  await runner.run(CHECKOUT, {
+    user: 'jobs',
+    stdin: (await vault.run('tar c plenum.yaml cluster/dev/ca.pem | base64')).stdout,
+  })
   const invite = async (role: string) =>
     (await vault.run(`plenum credentials invite ${role} --host runner.example.com`)).stdout
   const join = (stdin: string, flags = '--user jobs', host = runner) =>
@@ -59,7 +62,7 @@ it('applies without variables, renews itself, shares no host, and is missed when
   expect((await job('VAULT_ADDR=https://runner.example.com:8200')).stderr).toContain('were not sent')
   expect((await runner.attempt(`cat /etc/${UNIT}/*`, { user: 'airflow' })).stderr).toContain('Permission denied')
   expect((await join(await invite('team-shop'), '')).stderr).toContain('cannot share a host')
-  for (const line of ['monitor join', 'server install --host runner.example.com'])
+  for (const line of ['monitor join', 'server install'])
     expect((await runner.attempt(`plenum ${line} --yes`)).stderr).toContain('cannot share a host')
 
   const [first] = await issued()

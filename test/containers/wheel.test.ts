@@ -57,7 +57,7 @@ it('takes an ordinary user through the quickstart', async () => {
 
 it("refuses to install a server from a Plenum in root's home", async () => {
   await server.run(`${IN_HOME}; ln -s ~/tool/bin/plenum /usr/local/bin/; plenum --version`)
-  expect(await server.attempt(`plenum server install --host ${server.name} --yes`)).toMatchObject({
+  expect(await server.attempt('plenum server install --yes')).toMatchObject({
     status: 1,
     stderr: expect.stringContaining('a service cannot start Plenum'),
   })

@@ -21,7 +21,6 @@ export const EVERY_CLIENT: readonly string[] = [
   'tokens: lookup by token, by accessor and of self',
   'tokens: renew',
   'tokens: revoke',
-  'tokens: roles',
   'tokens: batch',
   'tokens: an invalid token',
   'approle: role, role_id, secret_id, login',
@@ -41,15 +40,9 @@ export const EVERY_CLIENT: readonly string[] = [
   'audit: enable, hash, list, disable; no secret in the file',
   'sys: health and seal status',
   'sys: mounts and tuning',
-  'sys: remount',
   'sys: auth methods',
   'http: a namespace',
 ]
-
-/**
- * Cases that run only against the embedded server, because other servers have no listener with the test certificate.
- */
-export const OVER_TLS: readonly string[] = ['tls: with the CA certificate', 'tls: without the CA certificate']
 
 /** Additional cases that are specific to one client. */
 export const OWN: Readonly<Record<ClientName, readonly string[]>> = {

@@ -66,22 +66,6 @@ def _():
             connect(auth["client_token"]).auth.token.lookup_self()
 
 
-@case("tokens: roles")
-def _():
-    role = name("role")
-    tokens.create_or_update_role(role, allowed_policies=[READER], orphan=True, renewable=False)
-    assert tokens.read_role(role)["data"]["orphan"] is True
-    assert role in tokens.list_roles()["data"]["keys"]
-    auth = tokens.create(role_name=role, policies=[READER], ttl="5m")["auth"]
-    assert auth["renewable"] is False
-    assert tokens.lookup(auth["client_token"])["data"]["role"] == role
-    with refused(exceptions.InvalidRequest):
-        tokens.create(role_name=role, policies=["other"])
-    assert tokens.delete_role(role).status_code == 204
-    with refused(exceptions.InvalidPath):
-        tokens.read_role(role)
-
-
 @case("tokens: batch")
 def _():
     auth = child(type="batch", ttl="5m")

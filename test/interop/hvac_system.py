@@ -1,11 +1,8 @@
-"""hvac's test cases for policies, wrapping, leases, audit, mounts, namespaces and TLS."""
+"""hvac's test cases for policies, wrapping, leases, audit, mounts and namespaces."""
 
 import pathlib
 import re
-import time
 
-import hvac
-import requests
 from hvac import exceptions
 from hvac_place import (
     KV2,
@@ -16,7 +13,6 @@ from hvac_place import (
     connect,
     get,
     given,
-    kv1,
     log_in,
     name,
     new_user,
@@ -160,19 +156,6 @@ def _():
     assert read["default_lease_ttl"] == 3600 and read["description"] == "tuned", read
 
 
-@case("sys: remount")
-def _():
-    before, after = name("before"), name("after")
-    vault.sys.enable_secrets_engine("kv", path=before, options={"version": "1"})
-    kv1.create_or_update_secret("key", {"word": "moved"}, mount_point=before)
-    move = vault.sys.move_backend(before, after)["data"]["migration_id"]
-    ends = time.monotonic() + 10
-    while vault.read(f"sys/remount/status/{move}")["data"]["migration_info"]["status"] != "success":
-        assert time.monotonic() < ends, "the remount did not finish"
-    assert kv1.read_secret("key", mount_point=after)["data"] == {"word": "moved"}
-    vault.sys.disable_secrets_engine(after)
-
-
 @case("sys: auth methods")
 def _():
     vault.sys.enable_auth_method("approle", path=name("other"), description="another")
@@ -190,16 +173,3 @@ def _():
     except (exceptions.InvalidPath, exceptions.Forbidden):
         return
     raise AssertionError("a request to an unknown namespace succeeded")
-
-
-if "tls" in given:
-    tls = given["tls"]
-
-    @case("tls: with the CA certificate")
-    def _():
-        assert hvac.Client(url=tls["address"], token=tls["token"], verify=tls["authority"]).is_authenticated()
-
-    @case("tls: without the CA certificate")
-    def _():
-        with refused(requests.exceptions.SSLError, "CERTIFICATE_VERIFY_FAILED"):
-            hvac.Client(url=tls["address"], token=tls["token"]).is_authenticated()

@@ -9,9 +9,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { run } from '../airflow/airflow.helper.ts'
 import { openTarget, type Target } from '../support/target.helper.ts'
-import { CLIENT_NAMES, EVERY_CLIENT, OVER_TLS, OWN } from './cases.helper.ts'
+import { CLIENT_NAMES, EVERY_CLIENT, OWN } from './cases.helper.ts'
 import { PREPARE, type Prepared } from './programs.helper.ts'
-import { type SecureServer, startSecureServer } from './tls.helper.ts'
 
 /** The result of one case, parsed from a line of a client program's output. */
 interface Report {
@@ -22,15 +21,12 @@ interface Report {
 }
 
 let target: Target
-let secure: SecureServer | undefined
 let folder: string
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'plenum-interop-'))
   target = await openTarget({ auditFolder: folder })
-  if (target.embedded) secure = await startSecureServer(folder)
 })
 afterAll(async () => {
-  await secure?.close()
   await target.close()
   rmSync(folder, { recursive: true, force: true })
 })
@@ -44,10 +40,9 @@ describe.each(CLIENT_NAMES)('%s', (client) => {
     else process.stderr.write(`skip  interop ${client}: ${prepared.reason}\n`)
   })
 
-  const expected = [...EVERY_CLIENT, ...OVER_TLS, ...OWN[client]]
+  const expected = [...EVERY_CLIENT, ...OWN[client]]
   it.for(expected)('%s', (name, context) => {
     if (prepared.kind === 'unavailable') return context.skip(prepared.reason)
-    if (OVER_TLS.includes(name) && !target.embedded) return context.skip('not a server of ours')
     const report = reports.get(name)
     expect(report, 'the program says nothing of this case').toBeDefined()
     expect(report?.ok, report?.detail).toBe(true)
@@ -70,9 +65,6 @@ async function perform({ command, args }: Extract<Prepared, { kind: 'ready' }>):
     run: target.unique('interop'),
     auditFolder: folder,
     embedded: target.embedded,
-    ...(secure === undefined
-      ? {}
-      : { tls: { address: secure.address, token: secure.token, authority: secure.authority } }),
   }
   const { status, out, errors } = await run(command, args, {
     cwd: folder,

@@ -11,7 +11,7 @@ import { json } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 import vaultClient from 'node-vault'
 
-const { address, token, run, auditFolder, embedded, tls } = await json(process.stdin)
+const { address, token, run, auditFolder, embedded } = await json(process.stdin)
 
 const connect = (as, more = {}) => vaultClient({ endpoint: address, token: as, ...more })
 const vault = connect(token)
@@ -190,18 +190,6 @@ const cases = {
     await connect(three.client_token).tokenRevokeSelf()
     for (const { client_token } of [one, two, three])
       await assert.rejects(connect(client_token).tokenLookupSelf(), refused(403, /permission denied/))
-  },
-  async 'tokens: roles'() {
-    const role = name('role')
-    await vault.addTokenRole({ role_name: role, allowed_policies: reader, orphan: true, renewable: false })
-    assert.equal((await vault.getTokenRole({ role_name: role })).data.orphan, true)
-    assert.ok((await vault.tokenRoles()).data.keys.includes(role))
-    const { auth } = await connect(token).tokenCreateRole({ role_name: role, policies: [reader], ttl: '5m' })
-    assert.equal(auth.renewable, false)
-    assert.equal((await vault.tokenLookup({ token: auth.client_token })).data.role, role)
-    await assert.rejects(connect(token).tokenCreateRole({ role_name: role, policies: ['other'] }), refused(400))
-    await vault.removeTokenRole({ role_name: role })
-    await assert.rejects(vault.getTokenRole({ role_name: role }), refused(404))
   },
   async 'tokens: batch'() {
     const { auth } = await vault.write('auth/token/create', { type: 'batch', policies: [reader], ttl: '5m' })
@@ -390,20 +378,6 @@ const cases = {
     assert.equal(tuned.default_lease_ttl, 3600)
     assert.equal(tuned.description, 'tuned')
   },
-  async 'sys: remount'() {
-    await vault.mount({ mount_point: name('before'), type: 'kv', options: { version: '1' } })
-    await vault.write(`${name('before')}/key`, { word: 'moved' })
-    const moved = await vault.remount({ from: name('before'), to: name('after') })
-    assert.ok(moved.data.migration_id)
-    const ends = Date.now() + 10_000
-    for (;;) {
-      const { migration_info } = (await vault.read(`sys/remount/status/${moved.data.migration_id}`)).data
-      if (migration_info.status === 'success') break
-      assert.ok(Date.now() < ends, `the move is ${migration_info.status}`)
-    }
-    assert.deepEqual((await vault.read(`${name('after')}/key`)).data, { word: 'moved' })
-    await vault.unmount({ mount_point: name('after') })
-  },
   async 'sys: auth methods'() {
     await vault.enableAuth({ mount_point: name('other'), type: 'approle', description: 'another' })
     assert.equal((await vault.auths()).data[`${name('other')}/`].description, 'another')
@@ -433,16 +407,6 @@ const cases = {
     client.stopTokenRenewal()
     assert.equal(answer.auth.lease_duration, 600)
   },
-}
-
-if (tls !== undefined) {
-  const secure = (requestOptions) => vaultClient({ endpoint: tls.address, token: tls.token, requestOptions })
-  cases['tls: with the CA certificate'] = async () => {
-    assert.equal((await secure({ ca: readFileSync(tls.authority) }).tokenLookupSelf()).data.policies[0], 'root')
-  }
-  cases['tls: without the CA certificate'] = async () => {
-    await assert.rejects(secure({}).tokenLookupSelf(), { code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' })
-  }
 }
 
 for (const [title, perform] of Object.entries(cases)) {

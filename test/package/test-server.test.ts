@@ -272,7 +272,6 @@ describe('the clock of a test server', () => {
     const { wrap_info: wrap } = (await wrapped.json()) as { wrap_info: { token: string } }
     await ask('POST', 'hub/metadata/brief', { delete_version_after: '10m' })
     await writeSecret(client, 'hub', 'brief', sensitive({ a: 'b' }), 0)
-    await ask('POST', 'sys/rotate/config', { interval: '24h' })
     const ci = await server.credentials('ci')
     const ciLogin = async (): Promise<number> => {
       const body = JSON.stringify({ role_id: ci.roleId, secret_id: ci.secretId.reveal() })
@@ -292,9 +291,7 @@ describe('the clock of a test server', () => {
     expect(await count()).toBe(1)
     await clock.advance('5m')
     expect(await count()).toBe(0)
-    const termBefore = Number((await ask('GET', 'sys/key-status'))['term'])
     await clock.advance('24h')
-    expect((await ask('GET', 'sys/key-status'))['term']).toBe(termBefore + 1)
     expect(await ciLogin()).toBe(200)
     // An untuned mount would cap this secret ID's TTL of 90 days at 32 days.
     await clock.advance('85d')

@@ -1,13 +1,11 @@
 /**
  * Tests audit devices over HTTP, on any server. An external server must allow creating devices through the API
- * (OpenBao: `unsafe_allow_api_audit_creation = true`) and must have access to this machine's files and ports.
+ * (OpenBao: `unsafe_allow_api_audit_creation = true`) and must have access to this machine's files.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { freePort } from '../ports.helper.ts'
 import { openTarget, type Target } from '../support/target.helper.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-audit-wire-'))
@@ -60,33 +58,6 @@ const kinds = (text: string, path: string) =>
     .filter(({ request }) => request.path === path)
     .map(({ type }) => type)
 
-interface Collector {
-  readonly port: number
-  text(): string
-  close(): Promise<void>
-}
-
-async function collector(port = 0): Promise<Collector> {
-  let text = ''
-  const connections = new Set<Socket>()
-  const server = createServer((socket) => {
-    connections.add(socket)
-    socket.on('error', () => undefined)
-    socket.setEncoding('utf8').on('data', (piece: string) => {
-      text += piece
-    })
-  })
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve))
-  return {
-    port: (server.address() as AddressInfo).port,
-    text: () => text,
-    close() {
-      for (const connection of connections) connection.destroy()
-      return new Promise((resolve) => server.close(() => resolve()))
-    },
-  }
-}
-
 describe('sys/audit', () => {
   it('enables, lists and disables a device, and returns the same hash as in its log', async () => {
     const name = target.unique('file')
@@ -114,12 +85,8 @@ describe('sys/audit', () => {
   it.each<[object, RegExp]>([
     [{ type: 'kafka' }, /^unknown backend type: "kafka"/],
     [{ type: 'file' }, /file_path"? is required/],
-    [{ type: 'socket' }, /address"? is required/],
-    [{ type: 'syslog', options: { facility: 'NOPE' } }, /facility/],
     [{ type: 'file', options: { file_path: join(folder, 'x.log'), format: 'yaml' } }, /format|json/],
     [{ type: 'file', options: { file_path: join(folder, 'x.log'), hmac_accessor: 'maybe' } }, /./],
-    // Nothing listens on this port.
-    [{ type: 'socket', options: { address: '127.0.0.1:1' } }, /refused/i],
     [{ type: 'file', options: { file_path: join(folder, 'no/such/folder\0/x.log') } }, /./],
   ])('rejects %j', async (body, text) => {
     const name = target.unique('refused')
@@ -169,97 +136,22 @@ describe('sys/audit', () => {
     const log = readFileSync(path, 'utf8')
     expect([log.includes(accessor), log.includes(target.token)]).toEqual([true, false])
   })
-
-  it('logs plaintext with log_raw', async () => {
-    const { path, body } = file({ log_raw: true })
-    const { status } = await enable(target.unique('raw'), body)
-    expect([200, 204]).toContain(status)
-    await write('raw', 'planted-in-clear')
-    expect(readFileSync(path, 'utf8')).toContain('planted-in-clear')
-  })
-
-  it('accepts and drops every entry with file_path=discard', async () => {
-    expect((await enable(target.unique('discard'), { type: 'file', options: { file_path: 'discard' } })).status).toBe(
-      204,
-    )
-    expect((await write('discarded', 'x')).status).toBe(200)
-  })
 })
 
 describe('several devices', () => {
   it('each receive every entry, hashed with their own salt', async () => {
-    const there = await collector()
     const { path, body } = file()
     await enable(target.unique('one'), body)
-    await enable(target.unique('two'), { type: 'socket', options: { address: `127.0.0.1:${there.port}` } })
+    const second = file()
+    await enable(target.unique('two'), second.body)
     await write('both', 'planted')
     const at = `${mount}/data/both`
-    await expect.poll(() => kinds(there.text(), at)).toEqual(['request', 'response'])
+    const other = readFileSync(second.path, 'utf8')
+    expect(kinds(other, at)).toEqual(['request', 'response'])
     expect(kinds(readFileSync(path, 'utf8'), at)).toEqual(['request', 'response'])
     const password = (text: string) =>
       entriesOf(text).find(({ request }) => request.path === at)?.request.data?.data.password
-    expect(password(there.text())).toMatch(/^hmac-sha256:/)
-    expect(password(there.text())).not.toBe(password(readFileSync(path, 'utf8')))
-    for (const name of devices) await target.request('DELETE', `sys/audit/${name}`)
-    await there.close()
-  })
-
-  it('S44: tolerate one failing device while another works, and block requests when all fail', async () => {
-    const there = await collector(await freePort())
-    const [kept, lost] = [target.unique('kept'), target.unique('lost')]
-    const { path, body } = file()
-    await enable(kept, body)
-    await enable(lost, {
-      type: 'socket',
-      options: { address: `127.0.0.1:${there.port}`, write_timeout: '1s' },
-    })
-    await there.close()
-    // The first write may still go to the connection before the server notices that it is closed.
-    expect((await write('tolerated', 'x')).status).toBe(200)
-    expect((await write('tolerated', 'x')).status).toBe(200)
-    expect(kinds(readFileSync(path, 'utf8'), `${mount}/data/tolerated`)).toHaveLength(4)
-
-    expect((await target.request('DELETE', `sys/audit/${kept}`)).status).toBeOneOf([204, 500])
-    const refused = await write('refused', 'x')
-    expect([refused.status, String(refused.json['errors'])]).toEqual([500, expect.stringContaining('internal error')])
-    expect((await target.request('GET', `${mount}/data/tolerated`)).status).toBe(500)
-
-    const back = await collector(there.port)
-    expect((await target.request('GET', `${mount}/data/refused`)).status).toBe(404)
-    await target.request('DELETE', `sys/audit/${lost}`)
-    await back.close()
-  })
-
-  it('S44: withhold a response that no device can log, even if the request was executed', async () => {
-    // This collector accepts the request's audit entry and disconnects before the response's entry.
-    const sockets = new Set<Socket>()
-    const collecting = createServer((socket) => {
-      sockets.add(socket)
-      socket.on('error', () => undefined)
-      socket.on('data', (chunk) => {
-        if (!chunk.includes('"path":"auth/token/create"')) return
-        collecting.close()
-        for (const one of sockets) one.resetAndDestroy()
-      })
-    })
-    await new Promise<void>((listening) => collecting.listen(0, '127.0.0.1', listening))
-    const name = target.unique('gone')
-    const { port } = collecting.address() as AddressInfo
-    await enable(name, { type: 'socket', options: { address: `127.0.0.1:${port}`, write_timeout: '1s' } })
-    const create = () => target.request('POST', 'auth/token/create', { body: { policies: ['default'], ttl: '1m' } })
-    // An entry written before the server notices the disconnect counts as logged, so the first responses may still be
-    // sent.
-    const answers: Awaited<ReturnType<typeof create>>[] = []
-    for (let round = 0; round < 10 && answers.every(({ status }) => status !== 500); round += 1) {
-      answers.push(...(await Promise.all(Array.from({ length: 5 }, create))))
-    }
-    expect(answers.map(({ status }) => status)).toContain(500)
-    for (const { status, text } of answers) expect(status === 200 || !text.includes('client_token')).toBe(true)
-    const last = await create()
-    expect([last.status, last.text.includes('client_token')]).toEqual([500, false])
-
-    const back = await collector(port)
-    await target.request('DELETE', `sys/audit/${name}`)
-    await back.close()
+    expect(password(other)).toMatch(/^hmac-sha256:/)
+    expect(password(other)).not.toBe(password(readFileSync(path, 'utf8')))
   })
 })

@@ -103,7 +103,7 @@ describe('responses', () => {
   })
 })
 
-describe('LIST, SCAN and HELP', () => {
+describe('LIST and SCAN', () => {
   const lists = /"keys":\["a\/"/
 
   it('LIST works, even twice on one connection and between other requests', async () => {
@@ -198,22 +198,19 @@ describe('LIST, SCAN and HELP', () => {
     expect(statuses(text)).toEqual(['200', '405'])
   })
 
-  it('SCAN and HELP work as verbs too, in any order on one connection', async () => {
+  it('SCAN works as a verb too, in any order on one connection', async () => {
     const text = await raw(
       [
         head('SCAN /v1/secret/metadata') +
-          head('HELP /v1/secret/config') +
+          head('GET /v1/secret/config') +
           head('LIST /v1/secret/metadata') +
-          head('HELP /v1/sys/mounts'),
+          head('SCAN /v1/secret/metadata'),
       ],
       4,
     )
     expect(statuses(text)).toEqual(['200', '200', '200', '200'])
     expect(text).toContain('"keys":["a/b"')
     expect(text).toMatch(lists)
-    expect(text.match(/"see_also":null/g)).toHaveLength(2)
-    // S50: the HELP verb requires a token, just like the `help` query parameter.
-    expect(statuses(await raw(['HELP /v1/sys/mounts HTTP/1.1\r\nHost: x\r\n\r\n']))).toEqual(['403'])
     expect(statuses(await raw(['SCAN /v1/secret/metadata HTTP/1.1\r\nHost: x\r\n\r\n']))).toEqual(['403'])
   })
 })

@@ -67,7 +67,6 @@ async function furnish(): Promise<void> {
   await send('POST', 'sys/auth/userpass', { type: 'userpass' })
   await send('POST', 'auth/approle/role/r', {})
   await send('POST', 'auth/userpass/users/r', { password: 'p' })
-  await send('POST', 'auth/token/roles/r', {})
   for (const path of ['secret/data/r', 'secret/metadata/r', 'plain/r', 'cubbyhole/r'])
     await send('POST', path, { data: { a: 1 } })
 }
@@ -82,7 +81,7 @@ interface Fields {
   readonly noText: readonly string[]
 }
 
-const SECRETS: readonly string[] = ['password', 'token', 'secret_id', 'role_id', 'key', 'otp', 'input', 'data', 'value']
+const SECRETS: readonly string[] = ['password', 'token', 'secret_id', 'role_id', 'key', 'input', 'data', 'value']
 
 function fieldsInSources(): Fields {
   const text = readdirSync(join(import.meta.dirname, '../../src/server'), { recursive: true, withFileTypes: true })
@@ -114,27 +113,43 @@ interface Verb {
   readonly path: string
 }
 
-async function routes(): Promise<Verb[]> {
-  const { paths } = JSON.parse((await send('GET', 'sys/internal/specs/openapi')).text) as {
-    readonly paths: Readonly<Record<string, Readonly<Record<string, unknown>>>>
-  }
-  // These routes are skipped: sealing would end the test, and moving a mount would leave fewer routes to test.
-  const out = /^sys\/(?:seal|step-down|remount)$/
-  return Object.entries(paths).flatMap(([template, item]) => {
-    const path = template.slice(1).replaceAll(/\{\w+\}/g, 'r')
-    if (out.test(path)) return []
-    return [
-      ...('post' in item ? [{ method: 'POST', path } as const, { method: 'PUT', path } as const] : []),
-      ...('patch' in item ? [{ method: 'PATCH', path } as const] : []),
-    ]
-  })
-}
+const below = (prefix: string, names: string): string[] => names.split(/\s+/).map((name) => `${prefix}/${name}`)
+
+/** The paths that accept a write, except `sys/seal`, which would end the test. */
+const WRITABLE = [
+  ...below('secret', 'config data/r metadata/r delete/r undelete/r destroy/r'),
+  'plain/r',
+  'cubbyhole/r',
+  ...below('auth/approle', 'login tidy/secret-id role/r'),
+  ...below(
+    'auth/approle/role/r',
+    `role-id secret-id custom-secret-id secret-id/lookup secret-id/destroy secret-id-accessor/lookup
+    secret-id-accessor/destroy bind-secret-id secret-id-num-uses secret-id-ttl token-num-uses token-ttl token-max-ttl
+    local-secret-ids policies period secret-id-bound-cidrs token-bound-cidrs bound-cidr-list`,
+  ),
+  ...below('auth/userpass', 'login/r users/r users/r/password users/r/policies'),
+  ...below(
+    'auth/token',
+    `create create-orphan lookup lookup-self lookup-accessor renew renew-self renew-accessor revoke revoke-self
+    revoke-accessor revoke-orphan tidy`,
+  ),
+  ...below(
+    'sys',
+    `mounts/r mounts/r/tune auth/r auth/r/tune policy/r policies/acl/r capabilities capabilities-self capabilities-accessor
+    audit/r audit-hash/r wrapping/wrap wrapping/lookup wrapping/unwrap wrapping/rewrap leases/lookup leases/renew
+    leases/revoke leases/revoke-prefix/r leases/tidy locked-users/r/unlock/r storage/raft/snapshot unseal`,
+  ),
+]
+
+const VERBS: readonly Verb[] = [
+  ...WRITABLE.flatMap((path) => [{ method: 'POST', path } as const, { method: 'PUT', path } as const]),
+  ...below('secret', 'data/r metadata/r').map((path) => ({ method: 'PATCH', path }) as const),
+]
 
 describe('values of the wrong type', () => {
   it(`S10, S34: appear in no error, log or report on any route, and break nothing (seed ${SEED})`, async () => {
     const { all: fields, noText } = fieldsInSources()
-    const verbs = await routes().then((found) => [...found, { method: 'PUT', path: 'sys/unseal' } as const])
-    expect([fields.length > 150, noText.length > 40, verbs.length > 120]).toEqual([true, true, true])
+    expect([fields.length > 150, noText.length > 25]).toEqual([true, true])
     const bodies = fc.tuple(
       fc.uniqueArray(fc.tuple(fc.constantFrom(...fields), fc.constantFrom(...RIGHT)), {
         maxLength: 60,
@@ -150,7 +165,7 @@ describe('values of the wrong type', () => {
     const search = searchFor([CANARY])
     const found: string[] = []
     let refused = 0
-    for (const { method, path } of verbs) {
+    for (const { method, path } of VERBS) {
       await furnish()
       for (const [right, wrong, text] of await fc.sample(bodies, { numRuns: TRIES, seed: SEED })) {
         const body = Object.fromEntries([...right, ...wrong, ...text.map((name) => [name, `${CANARY}=1`])])
@@ -167,7 +182,7 @@ describe('values of the wrong type', () => {
         ])
       }
     }
-    expect(refused).toBeGreaterThan(verbs.length)
+    expect(refused).toBeGreaterThan(VERBS.length)
     expect([...found, ...search('the audit log', readFileSync(log))]).toEqual([])
     expect(bugs).toEqual([])
     expect((await send('GET', 'sys/health')).status).toBe(200)
@@ -219,7 +234,6 @@ describe('secrets', () => {
       ['POST', 'auth/token/renew', { token: made.token }],
       ['POST', 'sys/capabilities', { token: made.token, path: 'secret/data/deep' }],
       ['POST', 'sys/capabilities-accessor', { accessor: made.accessor, path: 'secret/data/deep' }],
-      ['POST', 'sys/tools/hash', { input: Buffer.from(plant('hash')).toString('base64') }],
       ['POST', 'auth/userpass/users/ann', { password: plant('password') }],
       ['POST', 'auth/userpass/login/ann', { password: plant('guess') }],
       ['GET', `secret/data/deep?token=${made.token}`],

@@ -149,7 +149,6 @@ describe('server memory', () => {
     const { key } = JSON.parse(readFileSync(join(work, 'sealed.json'), 'utf8')) as { key: string }
     expect((await send('PUT', 'sys/unseal', { key })).status).toBe(200)
     expect((await send('GET', 'kv/data/k1')).text).toContain('of 1')
-    expect((await send('POST', 'sys/rotate')).status).toBe(204)
     expect((await send('PUT', 'sys/seal')).status).toBe(204)
     expect(findKeys(pid, keys)).toEqual({})
   })
@@ -169,7 +168,8 @@ describe('server memory', () => {
       `{"data":"${'\\u0041'.repeat(3_000_000)}"}`,
     ]
     for (let round = 0; round < 2; round += 1)
-      for (const body of bodies) expect([400, 413]).toContain((await send('POST', 'sys/tools/hash', body)).status)
+      for (const body of bodies)
+        expect([400, 413]).toContain((await send('POST', 'sys/capabilities-self', body)).status)
     // A body can be up to 32 MiB and is in memory both as bytes and as a string. Parsing it would use many times as
     // much.
     expect(most() - before).toBeLessThan(400)

@@ -122,15 +122,11 @@ describe('logins', () => {
       const login = await post(`auth/${users}/login/r${index}`, { password: 'right' }, '')
       // The policy is rejected either when the user is created or at login.
       expect([name, user.status >= 400 || login.status >= 400]).toEqual([name, true])
-      const role = await post(`auth/token/roles/${vault.unique(`r${index}`)}`, { allowed_policies: [name] })
       const weak = await tokenOf({
         policies: [await policyOf('maker', 'path "auth/token/*" { capabilities = ["create", "update"] }')],
       })
-      for (const path of ['auth/token/create', `auth/token/create/${vault.unique(`r${index}`)}`]) {
-        const made = await post(path, { policies: [name] }, weak.token)
-        expect([name, path, made.status]).toEqual([name, path, expect.toSatisfy((is) => is >= 400)])
-      }
-      if (role.status < 300) await vault.request('DELETE', `auth/token/roles/${vault.unique(`r${index}`)}`)
+      const made = await post('auth/token/create', { policies: [name] }, weak.token)
+      expect([name, made.status]).toEqual([name, expect.toSatisfy((is) => is >= 400)])
     }
   })
 })

@@ -179,30 +179,6 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     expect(JSON.parse(text).data.data).toEqual({ value: 'of the other' })
     expect((await call(server, 'GET', 'secret/data/kept')).status).toBe(403)
   })
-
-  it('needs force if taken before a rekey, but not if taken before a key rotation', async () => {
-    const server = await start(kind)
-    await write(server, 'kept', 'first')
-    const archive = await save(server)
-    await call(server, 'POST', 'sys/rotate')
-    await write(server, 'kept', 'after the rotation')
-    const rotated = await save(server)
-    expect((await restore(server, archive)).status).toBe(204)
-    await unseal(server, server.unsealKey)
-    expect(await valueOf(server, 'kept')).toBe('first')
-    // This snapshot has a newer keyring than the server.
-    expect((await restore(server, rotated)).status).toBe(204)
-    await unseal(server, server.unsealKey)
-    expect(await valueOf(server, 'kept')).toBe('after the rotation')
-    const begun = await call(server, 'POST', 'sys/rekey/init', { body: '{"secret_shares":1,"secret_threshold":1}' })
-    const body = JSON.stringify({ key: server.unsealKey.toString('hex'), nonce: JSON.parse(begun.text).nonce })
-    const rekeyed = JSON.parse((await call(server, 'POST', 'sys/rekey/update', { body })).text)
-    expect((await restore(server, archive)).status).toBe(400)
-    expect((await restore(server, archive, true)).status).toBe(204)
-    expect((await unseal(server, Buffer.from(rekeyed.keys[0], 'hex'))).status).toBe(400)
-    expect((await unseal(server, server.unsealKey)).status).toBe(200)
-    expect(await valueOf(server, 'kept')).toBe('first')
-  })
 })
 
 function flipped(content: Buffer, at: number): Buffer {
@@ -287,8 +263,6 @@ describe('the snapshot endpoint', () => {
     expect(headers.get('cache-control')).toBe('no-store')
     const wrapped = await call(server, 'GET', SNAPSHOT, { headers: { 'X-Vault-Wrap-TTL': '60' } })
     expect([wrapped.status, errorOf(wrapped)]).toEqual([400, 'this response is too large to be wrapped'])
-    const listed = await call(server, 'GET', 'sys/storage/raft/configuration')
-    expect(JSON.parse(listed.text).data.config.servers).toMatchObject([{ leader: true, voter: true }])
   })
 
   it('returns an archive with no plaintext value and no key', async () => {

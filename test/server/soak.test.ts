@@ -9,11 +9,9 @@ import { soak } from '../support/soak.helper.ts'
 /** Long enough for a machine whose load is ten times its number of cores. */
 const timeout = 400_000
 
-it('a kill during initialisation, rekeying or a KV upgrade leaves the old or the new state', { timeout }, async () => {
+it('a kill during initialisation or a KV upgrade leaves the old or the new state', { timeout }, async () => {
   const { report } = await soak('moments', '--kills=30')
-  expect(report).toMatch(
-    /\| initialisation \| 3 \|[^]*\| a rekey, at its verification \| 3 \|[^]*\| 3 \| \d times version 1/,
-  )
+  expect(report).toMatch(/\| initialisation \| 3 \|[^]*\| 3 \| \d times version 1/)
 })
 
 it('a full disk loses no data, and the server recovers once space is available', { timeout }, async ({ skip }) => {

@@ -160,20 +160,4 @@ describe('sys/internal/ui', () => {
       options: { version: '2' },
     })
   })
-
-  it('shows the combined permissions of all policies', async () => {
-    const answer = await get('sys/internal/ui/resultant-acl', token)
-    expect(field(answer, 'data', 'root')).toBe(false)
-    expect(field(answer, 'data', 'exact_paths', `${mount}/data/open/shut`)).toEqual({ capabilities: ['deny'] })
-    expect(field(answer, 'data', 'exact_paths', 'auth/token/lookup-self')).toEqual({ capabilities: ['read'] })
-    expect(field(answer, 'data', 'glob_paths', `${mount}/data/open/`)).toEqual({ capabilities: ['list', 'read'] })
-    expect(field(await get('sys/internal/ui/resultant-acl'), 'data')).toMatchObject({ root: true })
-    expect((await get('sys/internal/ui/resultant-acl', '')).status).toBe(403)
-  })
-
-  it('lists no namespace other than the root', async () => {
-    // OpenBao supports namespaces, and responds with 404 when there are none.
-    if (vault.embedded) expect(field(await get('sys/internal/ui/namespaces'), 'data', 'keys')).toEqual([''])
-    expect((await get('sys/internal/ui/namespaces', '')).status).toBeGreaterThanOrEqual(400)
-  })
 })

@@ -88,7 +88,5 @@ describe('a policy with templates', () => {
     const asked = [`${secrets}/people/eve/x`, `${secrets}/people/ann/x`]
     const answer = await vault.request('POST', 'sys/capabilities-self', { token, body: { paths: asked } })
     expect(asked.map((path) => field(answer, 'data', path))).toEqual([['create', 'list', 'read'], ['deny']])
-    const acl = await vault.request('GET', 'sys/internal/ui/resultant-acl', { token })
-    expect(Object.keys(field(acl, 'data', 'glob_paths') as object)).toContain(`${secrets}/people/eve/`)
   })
 })

@@ -51,9 +51,9 @@ describe('a wrapped response', () => {
   it('is not created for callers without a token, except for a login', async ({ skip }) => {
     if (!vault.embedded) return skip('Vault and OpenBao wrap for everybody')
     const headers = { 'X-Vault-Wrap-TTL': '3600' }
-    const counted = async () => field(await vault.request('GET', 'sys/internal/counters/tokens'), 'data')
+    const counted = async () => field(await vault.request('GET', 'auth/token/accessors?list=true'), 'data')
     const before = await counted()
-    for (const path of ['sys/internal/ui/mounts', 'sys/internal/specs/openapi', 'sys/replication/status']) {
+    for (const path of ['sys/internal/ui/mounts', 'sys/internal/ui/mounts/']) {
       const answer = await vault.request('GET', path, { token: '', headers })
       expect([answer.status, String(field(answer, 'errors'))]).toEqual([
         400,

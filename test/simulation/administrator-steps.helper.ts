@@ -20,7 +20,7 @@ const PASSWORD = `${CANARY}password-of-admin`
 async function requireChief({ world }: Context): Promise<void> {
   const { prod } = world.vaults
   if ((await prod.request('GET', `auth/${MOUNT}/users/chief`)).status === 200) return
-  await prod.request('POST', 'sys/audit/discard', { type: 'file', options: { file_path: 'discard' } })
+  await prod.request('POST', 'sys/audit/stdout', { type: 'file', options: { file_path: 'stdout' } })
   await prod.request('POST', `sys/auth/${MOUNT}`, { type: MOUNT })
   await prod.request('POST', 'sys/policies/acl/cluster-admin', { policy: RULES })
   await prod.request('POST', `auth/${MOUNT}/users/chief`, { password: `${CANARY}chief`, token_policies: AS_CHIEF })

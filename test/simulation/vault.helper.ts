@@ -75,6 +75,7 @@ export class Vault {
       storage: { kind: 'memory' },
       port: 0,
       userLockout: false,
+      auditPlace: { stdout: async () => undefined },
       now: () => Date.now(),
     })
     const { keys, rootToken } = await server.core.initialize({ shares: 1, threshold: 1 })

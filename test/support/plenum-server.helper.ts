@@ -9,6 +9,8 @@ export interface ServerProcess {
   readonly address: string
   /** The stdout received by the time the `until` pattern matched. */
   readonly out: string
+  /** Standard output so far. */
+  printed(this: void): string
   /** Standard error so far. */
   log(): string
 }
@@ -26,7 +28,7 @@ export interface ServerProcessOptions {
 /** Starts the server and waits until it is ready. Throws an error with its stderr if it exits first. */
 export async function launchServer(
   args: readonly string[],
-  { folder, env = {}, err = 'pipe', until = /==> Vault server started!/ }: ServerProcessOptions,
+  { folder, env = {}, err = 'pipe', until = /^Api Address: .*\n/m }: ServerProcessOptions,
 ): Promise<ServerProcess> {
   const { child, stdout, stderr, ended } = startPlenum(['server', ...args], {
     cwd: folder,
@@ -38,7 +40,7 @@ export async function launchServer(
     child.stdout?.on('data', () => until.test(stdout()) && resolve(stdout()))
     ended.then(({ status }) => reject(new Error(`ended with ${String(status)}: ${stderr()}`)), reject)
   })
-  return { child, out, address: /Api Address: (\S+)/.exec(out)?.[1] ?? '', log: stderr }
+  return { child, out, address: /Api Address: (\S+)/.exec(out)?.[1] ?? '', printed: stdout, log: stderr }
 }
 
 /** Stops a server. Returns its exit status. */

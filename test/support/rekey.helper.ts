@@ -1,4 +1,4 @@
-/** What must hold around a rekey on every kind of server. The tests must run in order. */
+/** What must hold around a rekey on OpenBao and HashiCorp Vault. The tests must run in order. */
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,10 +16,8 @@ import { rekeyCluster } from '../../src/features/cluster/keys/rekey.ts'
 import { VaultClient } from '../../src/vault/index.ts'
 import { openRekey } from '../../src/vault/rekey.ts'
 import { requestVault } from '../../src/vault/typed-request.ts'
-import { freePort } from '../ports.helper.ts'
 import { startNodes } from './nodes.helper.ts'
 import { agreeing } from './people.helper.ts'
-import { launchServer, stopServer } from './plenum-server.helper.ts'
 import { runPlenum } from './plenum.helper.ts'
 
 const HUB =
@@ -28,23 +26,6 @@ const KEYS = 'cluster/prod/keys'
 const QUORUM = '--identity a.key --identity b.key'
 const FITS = "ok: the holders' files fit the server"
 const UNFIT = /^problem: the holders' files no longer fit the server/
-
-async function startSingle(folder: string) {
-  const listen = `127.0.0.1:${await freePort()}`
-  const data = join(folder, 'data')
-  const listener = `listener "tcp" {\naddress = "${listen}"\ntls_disable = true\n}`
-  writeFileSync(
-    join(folder, 'server.hcl'),
-    `storage "file" { path = "${data}" }\n${listener}\naudit_folders = ["${folder}/log"]\naudit_reserve = 0\n`,
-  )
-  let running = await launchServer(['-config=server.hcl'], { folder })
-  return {
-    data,
-    yaml: `environments: { prod: { vault: { address: "http://${listen}" } } }`,
-    start: async () => void (running = await launchServer(['-config=server.hcl'], { folder })),
-    stop: () => stopServer(running.child),
-  }
-}
 
 async function startRaft(hub: string, server: 'vault' | 'openbao', seal: 'shamir' | 'static') {
   const nodes = await startNodes(1, { hub, server, seal })
@@ -57,7 +38,7 @@ async function startRaft(hub: string, server: 'vault' | 'openbao', seal: 'shamir
   }
 }
 
-export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' | 'static' = 'shamir'): void {
+export function rekeyCases(kind: 'vault' | 'openbao', seal: 'shamir' | 'static' = 'shamir'): void {
   const home = mkdtempSync(join(tmpdir(), 'plenum-rekey-'))
   const at = (...names: string[]) => join(home, ...names)
   const identities = { files: [at('a.key'), at('b.key')] }
@@ -105,15 +86,9 @@ export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' 
       writeFileSync(at(`${name}.pub`), await identityToRecipient(identity))
     }
     writeFileSync(at('plenum.yaml'), HUB)
-    server = await (kind === 'plenum' ? startSingle(home) : startRaft(home, kind, seal))
+    server = await startRaft(home, kind, seal)
     writeFileSync(at('plenum.yaml'), `${HUB}${server.yaml}\n`)
     await plenum('cluster init --holder a.pub --holder b.pub --holder c.pub')
-    if (kind === 'plenum') {
-      vi.stubEnv('VAULT_TOKEN', (await plenum('cluster root-token --identity a.key')).stdout.trim())
-      const body = { type: 'file', options: { file_path: at('log/audit.log') } }
-      await asAdmin(({ client }) => requestVault(client, 'POST', 'sys/audit/file', { body }))
-      vi.stubEnv('VAULT_TOKEN', undefined)
-    }
     await plenum('cluster harden --identity a.key --password-file - --yes')
     for (const line of ['apply --yes', 'credentials renew airflow', 'backup setup']) await plenum(line)
     await backUp()

@@ -121,24 +121,15 @@ export const COMMAND = {
   },
   'server-storage': {
     happened: '`plenum server` was started with no storage location, or with more than one',
-    fix: 'specify exactly one of `--data`, `--dev`, or `storage` in the configuration file',
+    fix: 'specify exactly one of `--data` and `--dev`',
   },
-  'server-dev-tls': {
-    happened:
-      'the output folder for `plenum server --dev-tls` already contains certificate files, and Plenum does not overwrite them',
-    fix: 'delete the existing files, or choose another folder with `--dev-tls-cert-dir`',
-  },
-  'server-listeners': {
-    happened: 'the listen address of `plenum server` is invalid, or was specified twice',
-    fix: 'specify the address once, as `HOST:PORT`, either in the configuration file or as an option',
-  },
-  'server-pid-file': {
-    happened: 'the folder for `pid_file` does not exist',
-    fix: 'create the folder and make it writable by the user that the server runs as, or choose another path',
+  'server-built-in': {
+    happened: "this host runs Plenum's built-in production server, which needs Plenum 0.4.0. Nothing was changed",
+    fix: 'reinstall Plenum 0.4.0 on the host, and [move the server to OpenBao](../operate/upgrade.md#move-from-the-built-in-server-to-openbao)',
   },
   'server-config': {
-    happened: '`plenum server` cannot start, because its configuration file has a syntax error or an unsupported key',
-    fix: 'fix the file at the line and column in the message. See [servers.md](servers.md#server-configuration) for an example',
+    happened: "an installed node's `server.hcl` has a syntax error, or no listener with TLS",
+    fix: 'fix the file, and run the command again',
   },
   'up-detached-failed': {
     happened: 'the background process exited before the server was ready',

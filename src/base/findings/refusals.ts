@@ -32,8 +32,8 @@ export const REFUSALS = {
   },
   'too-many-requests': {
     status: 429,
-    happened: 'a rate limit quota was exceeded',
-    fix: 'wait, or raise the quota',
+    happened: 'too many snapshots are being saved at once',
+    fix: 'try again when one finishes',
   },
   sealed: {
     status: 503,

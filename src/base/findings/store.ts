@@ -12,7 +12,7 @@ export const STORE = {
     hint: 'ports below 1024 often require root; try the default, `--port 8200`',
   },
   'listen-tls': {
-    happened: 'the server cannot start, because its TLS certificate or private key is unusable',
+    happened: 'the web UI cannot start, because its TLS certificate or private key is unusable',
     fix: 'provide a matching certificate and key as PEM files. The key must not have a passphrase',
   },
   'store-missing': {

@@ -1,6 +1,6 @@
 /**
- * Generates CAs and server certificates in memory. They are used by `plenum server --dev-tls`, by the embedded server's
- * listener for containers, and by cluster nodes. A library handles the X.509 encoding.
+ * Generates CAs and server certificates in memory. They are used by the OpenBao service and by cluster nodes.
+ * A library handles the X.509 encoding.
  */
 import 'reflect-metadata'
 import { createPublicKey, generateKeyPairSync } from 'node:crypto'

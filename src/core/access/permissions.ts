@@ -3,7 +3,8 @@
  * the CLI.
  */
 import type { PersonRole } from '../../hub/access/people-roles.ts'
-import { type AccessOperation, type Acl, compileAcl } from '../../server/policy/acl.ts'
+import type { Operation } from '../../server/logical/logical.ts'
+import { type Acl, compileAcl } from '../../server/policy/acl.ts'
 import type { Policy } from '../../server/policy/policy.ts'
 
 export function aclOf(policies: readonly Policy[], now: number = Date.now()): Acl {
@@ -12,7 +13,7 @@ export function aclOf(policies: readonly Policy[], now: number = Date.now()): Ac
 }
 
 /** Returns the policies that allow `operation` on `path`, or an empty list if it is denied. */
-export function grantedBy(acl: Acl, operation: AccessOperation, path: string): readonly string[] {
+export function grantedBy(acl: Acl, operation: Operation, path: string): readonly string[] {
   const decision = acl.authorize({ operation, path, data: undefined, wrapTtlSeconds: undefined })
   return decision.allowed ? decision.grantedBy : []
 }

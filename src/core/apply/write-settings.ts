@@ -16,7 +16,6 @@ import {
   readAuthMounts,
   readMounts,
   readRole,
-  serverStatus,
   type VaultClient,
   VaultError,
   writeRole,
@@ -26,7 +25,6 @@ import { ApplyError } from './errors.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
 import { roleAt } from './find-role.ts'
 import { changePolicies } from './write-policy.ts'
-import { ignoring } from '../../vault/errors.ts'
 
 export interface SettingsWriter {
   readonly client: VaultClient
@@ -149,17 +147,12 @@ async function turnLockoutOff({ client, access }: SettingsWriter): Promise<Outco
     // Someone else may have enabled this auth method a moment before Plenum tried to. Check that it has the description
     // that Plenum sets.
     const isOurs = (await readAuthMounts(client)).get(`${access.authMount}/`)?.description === AUTH_DESCRIPTION
-    if (isOurs && !(await isPlenumServer(client))) await disableLockout(client, access.authMount)
+    if (isOurs) await disableLockout(client, access.authMount)
     return { status: 'applied' }
   } catch (error) {
     if (!(error instanceof VaultError)) throw error
     return { status: 'applied', lockoutStaysOn: error.message }
   }
-}
-
-/** Checks whether this is Plenum's own server, which reads its lockout settings from its configuration. */
-async function isPlenumServer(client: VaultClient): Promise<boolean> {
-  return (await serverStatus(client).catch(ignoring('vault-denied', 'vault-not-found'))) !== undefined
 }
 
 async function applyPolicy({ client, hub, access }: SettingsWriter, change: Change): Promise<Outcome> {

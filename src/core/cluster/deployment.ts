@@ -5,7 +5,6 @@
 import { stringify } from 'yaml'
 import { OPENBAO_IMAGE } from '../../vault/server-hcl.ts'
 import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
-import { SINGLE_SERVER } from './host-paths.ts'
 import { serverConfig } from './server-config.ts'
 
 /**
@@ -117,19 +116,6 @@ WantedBy=multi-user.target
 }
 
 export function logRotation({ server }: ClusterDescription): string {
-  // Plenum's server notices that its log was moved, so it needs no signal.
-  if (server === 'plenum')
-    return `${SINGLE_SERVER.logs}/*.log {
-  daily
-  rotate 90
-  compress
-  delaycompress
-  missingok
-  notifempty
-  nocreate
-  su plenum plenum
-}
-`
   return `/opt/${server}/logs/audit.log {
   daily
   rotate 90

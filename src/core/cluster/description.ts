@@ -27,8 +27,7 @@ export type RaftServer = 'openbao' | 'vault'
 
 export interface ClusterDescription {
   readonly version: 1
-  /** `plenum` is a single server, whose folder exists only on its host. */
-  readonly server: RaftServer | 'plenum'
+  readonly server: RaftServer
   readonly platform: 'systemd' | 'compose'
   /**
    * The Compose project's name, which is also the prefix of its volumes. Absent in folders from older releases, where
@@ -73,7 +72,7 @@ const SEAL_KEY = { keyId: word, keyFile: z.string() }
 
 export const descriptionSchema: z.ZodType<ClusterDescription> = z.strictObject({
   version: z.literal(1),
-  server: z.enum(['openbao', 'vault', 'plenum']),
+  server: z.enum(['openbao', 'vault']),
   platform: z.enum(['systemd', 'compose']),
   project: z
     .string()
@@ -135,8 +134,6 @@ export function descriptionProblem({
     return `port conflict at ${twice}: each node needs two consecutive ports, such as 8200 and 8201`
   if (nodes.some(isOnLoopback) && !nodes.every(isOnLoopback))
     return 'cannot mix loopback and non-loopback node addresses: other machines cannot reach a node on loopback'
-  if (server === 'plenum' && (nodes.length > 1 || seal.kind !== 'shamir'))
-    return "Plenum's own server is a single node with the shamir seal"
   if (server === 'vault' && seal.kind === 'static') return 'HashiCorp Vault does not support the static seal'
   if (seal.kind === 'transit' && places.includes(`${hostOf(seal.address)}:${portOf(seal.address)}`))
     return 'the transit seal must use a server outside this cluster'

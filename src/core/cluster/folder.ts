@@ -11,9 +11,9 @@
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { environmentYaml } from './deployment.ts'
-import { type ClusterDescription, descriptionSchema, descriptionProblem, type RaftServer } from './description.ts'
+import { type ClusterDescription, descriptionSchema, descriptionProblem } from './description.ts'
 import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, decodeText } from '../../base/text/index.ts'
-import { CommandError, usageError } from '../../base/findings/failure.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 import { findHub, type HubOptions, nearestHub, shown } from '../runtime/open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -49,12 +49,6 @@ export function readClusterFolder(options: ClusterOptions): ClusterFolder | unde
     seal:
       seal.kind === 'static' ? { ...located(seal), ...(seal.previous && { previous: located(seal.previous) }) } : seal,
   }
-}
-
-/** Returns the server of a folder that `plenum cluster config` wrote. @throws {CommandError} */
-export function raftServerOf({ server }: ClusterDescription): RaftServer {
-  if (server !== 'plenum') return server
-  throw usageError("this is the folder of Plenum's single server, not of a cluster", 'use `plenum server install`')
 }
 
 export function requireClusterFolder(options: ClusterOptions): ClusterFolder {

@@ -12,21 +12,16 @@ export interface HostPaths {
   readonly logs: string
 }
 
-export const SINGLE_SERVER: HostPaths = {
-  home: '/etc/plenum',
-  config: '/etc/plenum/server.hcl',
-  ca: '/etc/plenum/ca.pem',
-  certificate: '/etc/plenum/server.pem',
-  key: '/etc/plenum/server.key',
-  data: '/var/lib/plenum',
-  logs: '/var/log/plenum',
-}
+/** Plenum's own files on a server's host. */
+export const HOST_FOLDER = '/etc/plenum'
+
+/** A copy of the CA's certificate that every user can read. */
+export const HOST_CA_FILE = '/etc/plenum/ca.pem'
 
 /** The host's copy of the cluster's folder. It has no current certificate: only the server's own file is renewed. */
 export const HOST_CLUSTER_FOLDER = '/etc/plenum/cluster'
 
 export function hostPathsOf(server: ClusterDescription['server']): HostPaths {
-  if (server === 'plenum') return SINGLE_SERVER
   const home = `/opt/${server}`
   return {
     home,

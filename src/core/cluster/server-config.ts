@@ -12,7 +12,6 @@ import {
   portOf,
   type RaftServer,
 } from './description.ts'
-import { SINGLE_SERVER } from './host-paths.ts'
 
 /** 90 days, the lifetime of the CI pipeline's secret ID. No other credential needs a longer TTL. */
 export const MAX_HOURS = 2160
@@ -39,11 +38,6 @@ export function auditDevices(
   ]
 }
 
-/** A single server needs no second device, because it reserves disk space for its log. */
-export const SINGLE_SERVER_AUDIT: ClusterDescription['audit'] = [
-  { name: 'file', type: 'file', options: { file_path: `${SINGLE_SERVER.logs}/audit.log`, mode: '0640' } },
-]
-
 const LEASES = { default_lease_ttl: '1h', max_lease_ttl: `${MAX_HOURS}h` }
 
 export function serverConfig(cluster: ClusterDescription, node: ClusterNode): string {
@@ -52,7 +46,6 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
   const port = portOf(node.address)
   const everywhere = hostOf(node.address).includes(':') ? '[::]' : '0.0.0.0'
   const bound = isOnLoopback(node) && cluster.platform !== 'compose' ? hostname : everywhere
-  if (cluster.server === 'plenum') return singleServerConfig(node, `${bound}:${port}`)
   const peers = cluster.nodes.filter(({ name }) => name !== node.name)
   const parts = [
     [
@@ -89,19 +82,6 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
     cluster.platform === 'compose' ? firstAdministrator() : [],
   ]
   return parts.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n')
-}
-
-function singleServerConfig(node: ClusterNode, address: string): string {
-  const { data, logs, certificate, key } = SINGLE_SERVER
-  return [
-    ...settings({ api_addr: node.address, ...LEASES }),
-    `audit_folders = ["${logs}"]`,
-    '',
-    ...block('storage "file"', settings({ path: data })),
-    '',
-    ...block('listener "tcp"', settings({ address, tls_cert_file: certificate, tls_key_file: key })),
-    '',
-  ].join('\n')
 }
 
 /**

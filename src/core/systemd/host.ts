@@ -55,11 +55,6 @@ export async function requireSystemdHost(...properties: readonly string[]): Prom
   if (!isSystemdHost())
     throw unfit('this machine does not run systemd', 'run this command on a Linux host that boots systemd')
   if (process.getuid?.() !== 0) throw unfit('this command must run as root', 'run it again with sudo')
-  await requireStartInUnit(...properties)
-}
-
-/** @throws {CommandError} */
-export async function requireStartInUnit(...properties: readonly string[]): Promise<void> {
   const unit = ['Type=oneshot', ...properties].map((property) => `--property=${property}`)
   const { failure } = await trySystem('systemd-run', '--collect', ...unit, ...SYSTEM_PROGRAM, '--version')
   if (failure !== undefined)
@@ -90,11 +85,6 @@ export async function isUnitActive(unit: string): Promise<boolean> {
 export async function idOfAccount(kind: 'passwd' | 'group', name: string): Promise<number | undefined> {
   const { failure, stdout } = await trySystem('getent', kind, '--', name)
   return failure === undefined ? Number(stdout.split(':')[2]) : undefined
-}
-
-export async function membersOfGroup(name: string): Promise<string[]> {
-  const { stdout } = await trySystem('getent', 'group', '--', name)
-  return (stdout.trim().split(':')[3] ?? '').split(',').filter((user) => user !== '')
 }
 
 export function unfit(why: string, hint: string): CommandError {

@@ -38,8 +38,6 @@ export interface Installation {
   /** System users, each with a group of the same name. */
   readonly users?: readonly string[]
   readonly groups?: readonly string[]
-  /** Existing users to add to a group. */
-  readonly members?: readonly { readonly user: string; readonly group: string }[]
   /** Parents come first. */
   readonly folders: readonly SystemPath[]
   readonly files: readonly SystemFile[]
@@ -63,7 +61,6 @@ export async function describeInstallation(wanted: Installation): Promise<string
   const lines: string[] = []
   for (const [kind, name] of await missingAccounts(wanted))
     lines.push(`create ${kind === 'passwd' ? 'user' : 'group'} ${name}`)
-  for (const { user, group } of wanted.members ?? []) lines.push(`add user ${user} to group ${group}`)
   for (const { path } of wanted.folders) if (!existsSync(path)) lines.push(`create ${path}/`)
   for (const file of wanted.files) {
     const change = changeOf(file)
@@ -139,10 +136,6 @@ async function addAccounts(wanted: Installation, undo: Undo): Promise<void> {
       if ((await idOfAccount(kind, name)) !== undefined)
         await runSystem(kind === 'group' ? 'groupdel' : 'userdel', name)
     })
-  }
-  for (const { user, group } of wanted.members ?? []) {
-    await runSystem('gpasswd', '--add', user, group)
-    undo.push(() => runSystem('gpasswd', '--delete', user, group))
   }
 }
 

@@ -1,5 +1,6 @@
 /** The record that `plenum server install` leaves on a host, for the other commands that run there. */
 import * as z from 'zod'
+import { builtInServerError } from '../../base/findings/built-in-server.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { readStoredRecord } from '../../base/text/index.ts'
 
@@ -13,29 +14,27 @@ export const AUDIT_GROUP = 'plenum-audit'
 
 export interface InstalledServer {
   readonly version: 1
-  readonly server: 'plenum' | 'openbao' | 'vault'
+  readonly server: 'openbao' | 'vault'
   /** This node's address for clients. */
   readonly address: string
   /** The folder with `cluster.json`, the CA and any seal key. Only root can read it. */
   readonly clusterFolder: string
   readonly auditFolder: string
-  /** True if the server was first installed by hand. Plenum never changes its configuration or certificate. */
-  readonly isManual?: boolean | undefined
 }
 
 const SCHEMA: z.ZodType<InstalledServer> = z.object({
   version: z.literal(1),
-  server: z.enum(['plenum', 'openbao', 'vault']),
+  server: z.enum(['openbao', 'vault']),
   address: z.string(),
   clusterFolder: z.string(),
   auditFolder: z.string(),
-  isManual: z.boolean().optional(),
 })
 
 /** @throws {CommandError} */
 export function readInstalledServer(file: string = INSTALLED_SERVER_FILE): InstalledServer | undefined {
   const stored = readStoredRecord(file)
   if (stored === undefined) return undefined
+  if (stored['server'] === 'plenum') throw builtInServerError()
   const { data } = SCHEMA.safeParse(stored)
   if (data !== undefined) return data
   throw new CommandError('record-damaged', `${file} is damaged or was written by a newer version of Plenum`)

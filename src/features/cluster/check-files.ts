@@ -6,13 +6,7 @@ import type { RaftServer } from '../../core/cluster/description.ts'
 import { lintCluster, STARTER } from './model/lint.ts'
 import type { Problem } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
-import {
-  type ClusterFolder,
-  type ClusterOptions,
-  raftServerOf,
-  readText,
-  requireClusterFolder,
-} from '../../core/cluster/folder.ts'
+import { type ClusterFolder, type ClusterOptions, readText, requireClusterFolder } from '../../core/cluster/folder.ts'
 
 export interface CheckOptions extends ClusterOptions {
   readonly server?: RaftServer | undefined
@@ -27,7 +21,7 @@ export function checkClusterFiles(options: CheckOptions, named: readonly string[
   const folder = named.length === 0 ? requireClusterFolder(options) : undefined
   const files = (folder === undefined ? named : filesOf(folder)).map((file) => shown(resolve(file)))
   const texts = new Map(files.map((file) => [file, readText(file)]))
-  const findings = lintCluster(texts, options.server ?? (folder === undefined ? 'openbao' : raftServerOf(folder)))
+  const findings = lintCluster(texts, options.server ?? folder?.server ?? 'openbao')
   const problems = findings.map(({ code, where, text, hint, at }) => ({ code, message: `${where}: ${text}`, hint, at }))
   return { files, problems }
 }

@@ -17,7 +17,6 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import {
   type ClusterOptions,
   clusterPath,
-  raftServerOf,
   readDescription,
   readIfExists,
   readText,
@@ -160,7 +159,7 @@ function describe(
   before: ClusterDescription | undefined,
   present: readonly string[],
 ): ClusterDescription {
-  const server = options.server ?? (before === undefined ? 'openbao' : raftServerOf(before))
+  const server = options.server ?? before?.server ?? 'openbao'
   const platform = options.compose === true ? 'compose' : (before?.platform ?? 'systemd')
   const nodeAt = (host: string, index: number) => ({
     name: platform === 'compose' && index === 0 ? 'openbao' : `${server === 'vault' ? 'vault' : 'bao'}-${index + 1}`,

@@ -15,7 +15,7 @@ import type { CertificateAuthority } from '../../base/system/issue-certificate.t
 import { shown } from '../../core/runtime/open-hub.ts'
 import { readIfExists, readText } from '../../core/cluster/folder.ts'
 import { certificateFault, issueForNode, type NodeTls } from './node-certificates.ts'
-import { commandLine } from '../../base/findings/command-line.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface GivenFiles {
   /** A folder with `ca.pem`, and `HOST.pem` and `HOST.key` for each node. */
@@ -124,15 +124,8 @@ export function requireUsable(cluster: ClusterDescription, node: ClusterNode, tl
   const fault = certificateFault(tls, names)
   if (fault !== undefined)
     throw new CommandError('cluster-certificate-unusable', `the certificate of ${node.name} ${fault}`, {
-      hint: `pass a certificate for ${names.join(' and ')} with \`${tlsCommandOf(cluster)}\``,
+      hint: `pass a certificate for ${names.join(' and ')} with ${plenum('cluster config --tls-from FOLDER')}`,
     })
-}
-
-/** Returns the command that takes the user's own certificates. */
-export function tlsCommandOf({ server }: ClusterDescription): string {
-  return server === 'plenum'
-    ? 'plenum server install --tls-from FOLDER'
-    : commandLine('cluster config --tls-from FOLDER')
 }
 
 /** Reads a file that cannot be regenerated. @throws {CommandError} */

@@ -17,7 +17,6 @@ import { installedServer, requireProgram } from './find-program.ts'
 import {
   type ClusterFolder,
   type ClusterOptions,
-  raftServerOf,
   readClusterFolder,
   readIfExists,
   requireClusterFolder,
@@ -59,7 +58,7 @@ export async function startRehearsal(options: LocalClusterOptions, observer: Obs
   const chosen = choose(folder, options)
   warnOfProblems(options, observer)
   const processEnv = processEnvOf(options)
-  const program = requireProgram(raftServerOf(folder), processEnv)
+  const program = requireProgram(folder.server, processEnv)
   const results = await Promise.allSettled(
     chosen.map(async (node) => {
       const home = homeOf(folder, node)
@@ -81,7 +80,7 @@ export async function previewStart(options: LocalClusterOptions, observer: Obser
     (node) => planned !== undefined || runningPid(folder, node) === undefined,
   )
   if (planned === undefined) warnOfProblems(options, observer)
-  const program = requireProgram(raftServerOf(folder), processEnvOf(options))
+  const program = requireProgram(folder.server, processEnvOf(options))
   return [
     ...(planned === undefined ? [] : previewClusterFiles(planned, options)),
     ...stopped.map(({ name, address }) => `start ${name} at ${address} with ${program}`),

@@ -19,7 +19,7 @@ import {
 } from '../../core/cluster/certificate-lifetime.ts'
 import { type ClusterFolder, readIfExists } from '../../core/cluster/folder.ts'
 import { when } from '../../core/cluster/members.ts'
-import { readExistingKeyFile, requireUsable, tlsCommandOf } from './key-files.ts'
+import { readExistingKeyFile, requireUsable } from './key-files.ts'
 import { certificateFault, isNewer, issueForNode } from './node-certificates.ts'
 import { runningPid } from './local-cluster.ts'
 import { isSame, type Served, servedCertificate } from '../../core/cluster/served-certificate.ts'
@@ -28,7 +28,7 @@ import { waitUntil } from '../../base/system/wait-until.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 import { proxyOf } from '../../vault/proxy.ts'
-import { commandLine } from '../../base/findings/command-line.ts'
+import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** OpenBao checks for new certificate files every 30 s. */
 const TIMEOUT_MS = 60_000
@@ -122,7 +122,7 @@ async function renewNode(
       throw new CommandError(code, message, { hint: "check the node's log; the remaining nodes were not changed" })
   }
   nodes.push({ name, renewed: !isSame(served, certificate), expiresAt: expiryOf(certificate) })
-  problems.push(...expiryProblems(folder, node, certificate))
+  problems.push(...expiryProblems(node, certificate))
 }
 
 /** Returns the validity of the served certificate, if it is far from expiry and makes the copy in `file` obsolete. */
@@ -137,12 +137,12 @@ export function expiryOf(certificate: string): string {
   return new Date(validityOf(certificate).expiresAt).toISOString()
 }
 
-export function expiryProblems(folder: ClusterFolder, { name }: ClusterNode, certificate: string): Problem[] {
+export function expiryProblems({ name }: ClusterNode, certificate: string): Problem[] {
   return when(
     isExpiring(validityOf(certificate), Date.now()),
     'cluster-certificate-unusable',
     `the certificate of node ${name} expires at ${expiryOf(certificate)}; Plenum cannot renew certificates issued by your own CA`,
-    `pass a new certificate with \`${tlsCommandOf(folder)}\`, then run this again`,
+    `pass a new certificate with ${plenum('cluster config --tls-from FOLDER')}, then run this again`,
   )
 }
 

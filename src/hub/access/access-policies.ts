@@ -178,7 +178,6 @@ export function operatorRules(hub: Hub): PolicyRule[] {
       capabilities: ['read', 'sudo'],
       why: 'see which audit devices are on; sudo, as Vault asks for it',
     },
-    mayRead('sys/plenum/status', 'how the embedded server does; no other Vault has it'),
   ]
 }
 

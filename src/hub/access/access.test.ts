@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { type AccessOperation, compileAcl } from '../../server/policy/acl.ts'
+import type { Operation } from '../../server/logical/logical.ts'
+import { compileAcl } from '../../server/policy/acl.ts'
 import { DEFAULT_POLICY, DEFAULT_POLICY_TEXT } from '../../server/policy/fixed.ts'
 import { parsePolicy } from '../../server/policy/parse.ts'
 import { HEAD, loaded } from '../hub-text.helper.ts'
@@ -33,7 +34,7 @@ type Data = Readonly<Record<string, string | number | boolean | readonly string[
 function judge(purpose: RolePurpose) {
   const acl = aclOf(ACCESS, purpose)
   let mistakes: string[] = []
-  const expecting = (expected: string) => (operation: AccessOperation, path: string, data?: Data) => {
+  const expecting = (expected: string) => (operation: Operation, path: string, data?: Data) => {
     const decision = acl.authorize({ path, operation, data: data as never, wrapTtlSeconds: undefined })
     const verdict = decision.allowed ? (decision.sudo ? 'allowed with sudo' : 'allowed') : 'denied'
     if (verdict !== expected)
@@ -428,7 +429,7 @@ describe('an Airflow that logs in with its platform identity', () => {
 
   it('lets the operator write that role, and CI only compare it', () => {
     const path = `auth/cluster/role/${P}-airflow`
-    const may = (purpose: RolePurpose, operation: AccessOperation): boolean =>
+    const may = (purpose: RolePurpose, operation: Operation): boolean =>
       aclOf(pods, purpose).authorize({ path, operation, data: undefined, wrapTtlSeconds: undefined }).allowed
     expect([may({ kind: 'ci' }, 'read'), may({ kind: 'ci' }, 'update')]).toEqual([true, false])
     expect([may({ kind: 'operator' }, 'read'), may({ kind: 'operator' }, 'update')]).toEqual([true, true])

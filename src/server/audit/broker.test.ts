@@ -8,7 +8,7 @@ import { AuditBroker, type AuditEvent } from './broker.ts'
 import { auditedRequest, auditedResponse, PLANTED } from './exchange.helper.ts'
 import { type AuditSink, AuditWriteError } from './line-sink.ts'
 
-const OPTIONS = { hmacAccessor: true, elideListResponses: false, logRaw: false, prefix: '' }
+const OPTIONS = { hmacAccessor: true, elideListResponses: false }
 const now = () => 1000
 const salt = (byte: number) => Buffer.alloc(32, byte)
 
@@ -36,15 +36,11 @@ function sink(): AuditSink & { readonly lines: string[]; fails: boolean; closed:
 function setUp() {
   const failures: string[] = []
   const events: AuditEvent[] = []
-  const broker = new AuditBroker(
-    (event) => {
-      events.push(event)
-      if (event.kind !== 'audit-failed') return
-      failures.push(`${event.path}: ${event.error instanceof Error ? event.error.message : ''}`)
-    },
-    now,
-    now,
-  )
+  const broker = new AuditBroker((event) => {
+    events.push(event)
+    if (event.kind !== 'audit-failed') return
+    failures.push(`${event.path}: ${event.error instanceof Error ? event.error.message : ''}`)
+  }, now)
   const [one, two] = [sink(), sink()]
   broker.add('one/', one, salt(1), OPTIONS)
   broker.add('two/', two, salt(2), OPTIONS)
@@ -96,7 +92,7 @@ describe('the broker', () => {
   })
 
   it('allows every request if there is no device', async () => {
-    const broker = new AuditBroker(() => undefined, now, now)
+    const broker = new AuditBroker(() => undefined, now)
     expect(broker.enabled).toBe(false)
     await broker.request(auditedRequest(), undefined)
   })
@@ -136,38 +132,27 @@ describe('the broker', () => {
     await expect(broker.test('one/')).rejects.toBeInstanceOf(AuditWriteError)
   })
 
-  it("counts each device's successful and failed writes, and stores the last error", async () => {
+  it('reports how many entries a device missed when it recovers', async () => {
     const { broker, events, one } = setUp()
     await broker.request(auditedRequest(), undefined)
     one.fails = true
     await broker.exchange(auditedRequest(), undefined, auditedResponse(), undefined)
-    expect(broker.status()).toMatchObject([{ failingSince: 1000 }, { failingSince: undefined }])
     one.fails = false
     await broker.response(auditedRequest(), auditedResponse(), undefined)
-    const well = { failingSince: undefined, disk: undefined }
-    expect(broker.status()).toEqual([
-      { path: 'one/', stored: 2, refused: 2, lastFailure: { reason: 'cannot write it', time: 1000 }, ...well },
-      { path: 'two/', stored: 4, refused: 0, lastFailure: undefined, ...well },
-    ])
     expect(events.slice(1)).toEqual([{ kind: 'audit-recovered', path: 'one/', refused: 2 }])
   })
 
   it('reopens all devices, and reports the one that failed', () => {
-    const { broker, events, failures, one, two } = setUp()
+    const { broker, failures, one, two } = setUp()
     one.fails = true
     broker.reopen()
     expect([one.reopened, two.reopened]).toEqual([0, 1])
     expect(failures).toEqual(['one/: cannot open it'])
-    expect(events.at(-1)).toEqual({ kind: 'audit-reopened', path: 'two/' })
   })
 
   it('S44: rejects requests when the only device cannot be created', async () => {
-    const broker = new AuditBroker(() => undefined, now, now)
+    const broker = new AuditBroker(() => undefined, now)
     broker.addRefusing('bad/', new AuditWriteError('no such device'))
     await expect(broker.request(auditedRequest(), undefined)).rejects.toMatchObject({ code: 'internal' })
-    broker.reopen()
-    expect(broker.status()).toMatchObject([
-      { path: 'bad/', stored: 0, refused: 1, lastFailure: { reason: 'no such device' } },
-    ])
   })
 })

@@ -6,30 +6,24 @@
  * response is sent only after its response entry is stored. With no device, auditing is off and all requests proceed,
  * as in Vault.
  */
-import { Durations, type DurationSummary } from '../logical/durations.ts'
 import { LogicalError } from '../logical/index.ts'
 import { type AuditedRequest, type AuditedResponse, createEntries, type Entries, type EntryOptions } from './entry.ts'
 import { createHasher, type Hasher } from './hash.ts'
-import type { AuditSink, AuditDiskSpace } from './line-sink.ts'
-import { errorMessage } from '../../base/findings/coded-error.ts'
+import type { AuditSink } from './line-sink.ts'
 
 /** A change in the state of an audit device. `error` is the error that the device raised. */
 export type AuditEvent =
   | { readonly kind: 'audit-failed'; readonly path: string; readonly error: unknown }
   /** The device accepts entries again after a failure. */
   | { readonly kind: 'audit-recovered'; readonly path: string; readonly refused: number }
-  | { readonly kind: 'audit-reopened'; readonly path: string }
 
 interface Device {
   readonly sink: AuditSink
   readonly hasher: Hasher
   readonly entries: Entries
-  stored: number
-  refused: number
-  lastFailure: AuditFailure | undefined
   /** The number of entries that the device failed to store since its last successful write. */
   missed: number
-  failingSince: number | undefined
+  isFailing: boolean
 }
 
 /** The request, and optionally the response, that one write records. */
@@ -40,44 +34,18 @@ interface Stored {
   readonly response?: AuditedResponse
 }
 
-export interface AuditFailure {
-  readonly reason: string
-  /** Unix milliseconds. */
-  readonly time: number
-}
-
-/** A device's statistics since the server was unsealed. */
-export interface AuditDeviceStatus {
-  /** The device's path, with a trailing slash as in `sys/audit`. */
-  readonly path: string
-  /** The number of entries that the device stored. */
-  readonly stored: number
-  /** The number of entries that the device failed to store. */
-  readonly refused: number
-  /** The most recent failure. Stays set after the device recovers. */
-  readonly lastFailure: AuditFailure | undefined
-  /** When the current outage began, in Unix milliseconds. `undefined` while the device is healthy. */
-  readonly failingSince: number | undefined
-  /** The space on the disk that the device writes to. `undefined` if it does not write to a disk. */
-  readonly disk: AuditDiskSpace | undefined
-}
-
 export class AuditBroker {
   readonly #devices = new Map<string, Device>()
   readonly #report: (event: AuditEvent) => void
   readonly #now: () => number
-  readonly #elapsed: () => number
-  readonly #requestTimes = new Durations()
-  readonly #responseTimes = new Durations()
 
   /**
    * `report` is called whenever a device fails to store an entry or cannot be opened, even if another device succeeded.
-   * `now` returns Unix milliseconds, and `elapsed` returns milliseconds from a monotonic clock.
+   * `now` returns Unix milliseconds.
    */
-  constructor(report: (event: AuditEvent) => void, now: () => number, elapsed: () => number) {
+  constructor(report: (event: AuditEvent) => void, now: () => number) {
     this.#report = report
     this.#now = now
-    this.#elapsed = elapsed
   }
 
   get enabled(): boolean {
@@ -87,16 +55,7 @@ export class AuditBroker {
   add(name: string, sink: AuditSink, salt: Buffer, options: EntryOptions): void {
     const hasher = createHasher(salt)
     const entries = createEntries(hasher, options)
-    this.#devices.set(name, {
-      sink,
-      hasher,
-      entries,
-      stored: 0,
-      refused: 0,
-      lastFailure: undefined,
-      missed: 0,
-      failingSince: undefined,
-    })
+    this.#devices.set(name, { sink, hasher, entries, missed: 0, isFailing: false })
   }
 
   /**
@@ -111,7 +70,7 @@ export class AuditBroker {
       },
       close: () => undefined,
     }
-    const options: EntryOptions = { hmacAccessor: true, elideListResponses: false, logRaw: false, prefix: '' }
+    const options: EntryOptions = { hmacAccessor: true, elideListResponses: false }
     this.add(name, sink, Buffer.alloc(0), options)
   }
 
@@ -136,7 +95,6 @@ export class AuditBroker {
     for (const [name, device] of this.#devices) {
       try {
         device.sink.reopen()
-        this.#report({ kind: 'audit-reopened', path: name })
       } catch (error) {
         this.#fail(name, device, error)
       }
@@ -150,23 +108,6 @@ export class AuditBroker {
   failed(name: string, error: unknown): void {
     const device = this.#devices.get(name)
     if (device !== undefined) this.#fail(name, device, error)
-  }
-
-  status(): AuditDeviceStatus[] {
-    return Array.from(this.#devices, ([path, { sink, stored, refused, lastFailure, failingSince }]) => ({
-      path,
-      stored,
-      refused,
-      lastFailure,
-      failingSince,
-      disk: sink.disk?.(),
-    }))
-  }
-
-  /** Returns how long it took to store entries, across all devices. */
-  times(): { readonly requests: DurationSummary; readonly responses: DurationSummary } {
-    const now = this.#elapsed()
-    return { requests: this.#requestTimes.summary(now), responses: this.#responseTimes.summary(now) }
   }
 
   /** Hashes `input` with a device's salt, for `sys/audit-hash`. Returns `undefined` if the device does not exist. */
@@ -206,22 +147,11 @@ export class AuditBroker {
 
   async #store(what: Stored, line: (device: Device) => string): Promise<void> {
     if (this.#devices.size === 0) return
-    const began = this.#elapsed()
     const writes: Promise<boolean>[] = []
     for (const [name, device] of this.#devices) writes.push(this.#storeOn(name, device, what, line))
     let isStored = false
     for (const write of writes) if (await write) isStored = true
-    this.#noteTime(what, began)
     if (!isStored) throw new LogicalError('internal', 'internal error', 'wrapped')
-  }
-
-  /**
-   * Records the duration of a write. If the write contained two entries, the full duration is recorded for each entry.
-   */
-  #noteTime({ count, response }: Stored, began: number): void {
-    const ended = this.#elapsed()
-    if (count === 2 || response === undefined) this.#requestTimes.note(ended - began, ended)
-    if (response !== undefined) this.#responseTimes.note(ended - began, ended)
   }
 
   async #storeOn(
@@ -234,11 +164,9 @@ export class AuditBroker {
       const long = device.entries.prepare(request, response)
       if (long !== undefined) await long
       await device.sink.write(line(device))
-      device.stored += count
-      if (device.failingSince !== undefined) this.#recover(name, device)
+      if (device.isFailing) this.#recover(name, device)
       return true
     } catch (error) {
-      device.refused += count
       device.missed += count
       this.#fail(name, device, error)
       return false
@@ -246,16 +174,14 @@ export class AuditBroker {
   }
 
   #fail(name: string, device: Device, error: unknown): void {
-    const time = this.#now()
-    device.lastFailure = { reason: errorMessage(error), time }
-    device.failingSince ??= time
+    device.isFailing = true
     this.#report({ kind: 'audit-failed', path: name, error })
   }
 
   #recover(name: string, device: Device): void {
     const refused = device.missed
     device.missed = 0
-    device.failingSince = undefined
+    device.isFailing = false
     this.#report({ kind: 'audit-recovered', path: name, refused })
   }
 }

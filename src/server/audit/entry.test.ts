@@ -15,7 +15,7 @@ import { createHasher } from './hash.ts'
 const hasher = createHasher(Buffer.alloc(32, 1))
 const hash = (text: string) => hasher.text(text)
 const entries = (options: Partial<EntryOptions> = {}) =>
-  createEntries(hasher, { hmacAccessor: true, elideListResponses: false, logRaw: false, prefix: '', ...options })
+  createEntries(hasher, { hmacAccessor: true, elideListResponses: false, ...options })
 
 describe('a request entry', () => {
   it('contains the fields that Vault writes', () => {
@@ -55,17 +55,6 @@ describe('a request entry', () => {
         remote_address: '127.0.0.1',
         remote_port: 1234,
       },
-    })
-  })
-
-  it('contains the configured headers, hashed or not', () => {
-    const headers = [
-      { name: 'x-trace', value: 'trace-1', hmac: false },
-      { name: 'x-secret', value: 'planted-header', hmac: true },
-    ]
-    expect(JSON.parse(entries().request(auditedRequest({ headers }), undefined)).request.headers).toEqual({
-      'x-trace': ['trace-1'],
-      'x-secret': [hash('planted-header')],
     })
   })
 
@@ -178,25 +167,5 @@ describe('a login', () => {
     const entry = JSON.parse(entries().response(request, auditedResponse({ auth }), undefined))
     expect(entry.response.auth).toMatchObject({ entity_id: 'e-1', num_uses: 3, no_default_policy: true })
     expect(entry.request.client_id).toBe('e-1')
-  })
-})
-
-describe('a device with custom options', () => {
-  it('writes every value in plaintext with log_raw, including tokens', () => {
-    const log = entries({ logRaw: true })
-    const entry = JSON.parse(log.response(auditedRequest(), auditedResponse({ auth: login }), undefined))
-    expect(entry.request.data.data.password).toBe('planted-1')
-    expect(entry.auth.client_token).toBe(TOKEN)
-    expect(entry.response.auth.client_token).toBe('hvs.planted-new-token')
-    expect(entry.response.data.data.list).toEqual(['planted-4', 5, true, null])
-  })
-
-  it('puts its prefix before each line', () => {
-    const log = entries({ prefix: '@cee: ' })
-    const both = log.exchange(auditedRequest(), undefined, auditedResponse(), undefined)
-    const lines = [...both.split('\n').slice(0, -1), log.test(0).trimEnd()]
-    expect(lines).toHaveLength(3)
-    for (const line of lines) expect(JSON.parse(line.slice('@cee: '.length))).toHaveProperty('type')
-    expect(lines.every((line) => line.startsWith('@cee: {'))).toBe(true)
   })
 })

@@ -6,18 +6,16 @@
 import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
 import type { AuthBlock, Operation, TokenEntry, WrapInfo } from '../logical/index.ts'
-import { PLAINTEXT_HASHER, type Hasher } from './hash.ts'
+import type { Hasher } from './hash.ts'
 
 /** The information available about a request when its audit line is written. */
 export interface AuditedRequest {
   readonly id: string
-  readonly operation: Operation | 'help'
+  readonly operation: Operation
   /** The request path, without the `/v1/` prefix. */
   readonly path: string
   readonly data: JsonObject | undefined
   readonly clientToken: string
-  /** The request headers that the operator configured to be logged. */
-  readonly headers: readonly { readonly name: string; readonly value: string; readonly hmac: boolean }[]
   readonly caller: TokenEntry | undefined
   readonly remoteAddress: string
   readonly remotePort: number
@@ -55,19 +53,13 @@ export interface EntryOptions {
   /** Whether to hash token accessors. Defaults to true. */
   readonly hmacAccessor: boolean
   readonly elideListResponses: boolean
-  /** Whether to log every secret in plaintext. Defaults to false. */
-  readonly logRaw: boolean
-  /** Text to prepend to each line. Empty by default. */
-  readonly prefix: string
 }
 
 /**
  * Creates the line formatter for one device. The formatter caches the JSON of tokens, mounts and policy lists. Each
  * cache entry lasts until its token, mount or list is garbage-collected.
  */
-export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
-  const { prefix } = options
-  const hasher = options.logRaw ? PLAINTEXT_HASHER : deviceHasher
+export function createEntries(hasher: Hasher, options: EntryOptions) {
   const callers = new WeakMap<TokenEntry, string>()
   const tokens = new WeakMap<TokenEntry, string>()
   const mounts = new WeakMap<AuditedMount, string>()
@@ -142,7 +134,6 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
       ) +
       `,"namespace":{"id":"root"},"path":${text(request.path)}` +
       (data === undefined ? '' : `,"data":${hashed(data, mount?.config.auditNonHmacRequestKeys)}`) +
-      next(headersMember(request)) +
       `,"remote_address":${text(request.remoteAddress)},"remote_port":${request.remotePort}` +
       (wrapTtl === 0 ? '}' : `,"wrap_ttl":${wrapTtl}}`)
     )
@@ -213,17 +204,9 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     return `{${members(...entries)}}`
   }
 
-  function headersMember({ headers }: AuditedRequest): string {
-    if (headers.length === 0) return ''
-    const entries = headers.map(
-      ({ name, value, hmac }) => `${text(name)}:${JSON.stringify([hmac ? hasher.text(value) : value])}`,
-    )
-    return member('headers', `{${members(...entries)}}`)
-  }
-
   function line(type: 'request' | 'response', time: number, rest: string): string {
     if (time !== latest.time) latest = { time, text: new Date(time).toISOString() }
-    return `${prefix}{"time":"${latest.text}","type":"${type}",${rest}}\n`
+    return `{"time":"${latest.text}","type":"${type}",${rest}}\n`
   }
 
   const requestLine = (about: string, { time }: AuditedRequest, error: string | undefined): string =>

@@ -56,7 +56,6 @@ export function auditedRequest(changes: Partial<AuditedRequest> = {}): AuditedRe
     path: 'secret/data/a',
     data: fields('{"data":{"password":"planted-1","nested":[{"token":"PLANTED-2"}],"port":5432},"options":{"cas":1}}'),
     clientToken: TOKEN,
-    headers: [],
     caller,
     remoteAddress: '127.0.0.1',
     remotePort: 1234,

@@ -14,7 +14,6 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createDiskReserve } from './disk-reserve.ts'
 import { createFileDevice } from './file-device.ts'
 import { type AuditSink, AuditWriteError } from './line-sink.ts'
 
@@ -153,20 +152,5 @@ describe('the file device', () => {
     rmSync(path)
     sink.reopen()
     expect(existsSync(path)).toBe(false)
-  })
-
-  it('checks the free disk space and includes it in its status', async () => {
-    const told: string[] = []
-    const reserve = createDiskReserve(folder, {
-      bytes: 10,
-      now: () => 0,
-      report: ({ text }) => told.push(text),
-      free: () => 9,
-    })
-    const sink = createFileDevice({ path: join(folder, 'room.log'), reserve })
-    await sink.write('one\n')
-    expect(sink.disk?.()).toEqual({ free: 9, reserve: 10, held: undefined })
-    sink.close()
-    expect(told).toHaveLength(1)
   })
 })

@@ -10,16 +10,13 @@
  * Lines are not fsynced individually. As in Vault, the log survives a crash of the process but not of the host.
  */
 import { closeSync, constants, fchmodSync, fstatSync, lstatSync, openSync, readSync, writeSync } from 'node:fs'
-import type { DiskReserve } from './disk-reserve.ts'
 import { type AuditSink, AuditWriteError, createLineSink } from './line-sink.ts'
 import { errorMessage } from '../../base/findings/coded-error.ts'
 
 interface FileDeviceOptions {
   readonly path: string
   /** The file's permission bits (default 0600). Execute bits are ignored. 0 keeps the mode of an existing file. */
-  readonly mode?: number
-  /** Monitors and reserves disk space in the file's folder. If omitted, free space is not monitored. */
-  readonly reserve?: DiskReserve
+  readonly mode?: number | undefined
 }
 
 const DEFAULT_MODE = 0o600
@@ -44,11 +41,10 @@ interface OpenFile {
  * Creates a file device. The file is opened by `reopen` or by the first write.
  * @throws {AuditWriteError} if `mode` is invalid.
  */
-export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDeviceOptions): AuditSink {
+export function createFileDevice({ path, mode = DEFAULT_MODE }: FileDeviceOptions): AuditSink {
   const name = `the audit log ${path}`
   if ((mode & ~PERMISSION_BITS) !== 0)
     throw new AuditWriteError(`invalid mode for ${name}: only permission bits are allowed`)
-  const withRoom = <T>(work: () => T): T => (reserve === undefined ? work() : reserve.giveWay(work))
   let file: OpenFile | undefined
   /** Whether the file was opened since the last batch. */
   let fresh = false
@@ -56,7 +52,7 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
   function reopen(): void {
     // Open the new file before closing the old one. If opening fails, the device keeps writing to the old file, unless
     // that file was moved or deleted.
-    const next = openLog(path, name, mode & READ_WRITE_BITS, withRoom)
+    const next = openLog(path, name, mode & READ_WRITE_BITS)
     const last = file
     file = next
     fresh = true
@@ -66,7 +62,6 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
   return createLineSink({
     name,
     begin() {
-      reserve?.look()
       if (file === undefined || !isAt(path, file)) reopen()
       if (!fresh || file === undefined) return 'same'
       fresh = false
@@ -74,8 +69,7 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
     },
     take(bytes, offset) {
       if (file === undefined) throw new Error('the file is not open')
-      const { descriptor } = file
-      return withRoom(() => writeSync(descriptor, bytes, offset))
+      return writeSync(file.descriptor, bytes, offset)
     },
     reopen,
     close() {
@@ -83,7 +77,6 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
       file = undefined
       if (last !== undefined) closeSync(last.descriptor)
     },
-    ...(reserve === undefined ? {} : { disk: () => reserve.room() }),
   })
 }
 
@@ -92,11 +85,10 @@ function isAt(path: string, { device, inode }: OpenFile): boolean {
   return found !== undefined && found.ino === inode && found.dev === device
 }
 
-function openLog(path: string, name: string, mode: number, withRoom: (work: () => number) => number): OpenFile {
+function openLog(path: string, name: string, mode: number): OpenFile {
   let descriptor: number | undefined
   try {
-    // Creating the file also needs disk space.
-    descriptor = withRoom(() => openSync(path, FLAGS, mode === 0 ? DEFAULT_MODE : mode))
+    descriptor = openSync(path, FLAGS, mode === 0 ? DEFAULT_MODE : mode)
     const found = fstatSync(descriptor, { bigint: true })
     if (!found.isFile()) throw new Error('the path is not a regular file')
     if (mode !== 0) fchmodSync(descriptor, mode)

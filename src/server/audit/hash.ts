@@ -22,9 +22,6 @@ export interface Hasher {
   prepare(...documents: readonly (JsonObject | undefined)[]): Promise<void> | undefined
 }
 
-/** A hasher that leaves values in plaintext, for a device with `log_raw`. */
-export const PLAINTEXT_HASHER: Hasher = { text: (value) => value, json: stringifyJson, prepare: () => undefined }
-
 /**
  * The number of hashes to cache for short strings, which repeat often (times, names, ""). The limit is a count rather
  * than a size, because every cached string is short.

@@ -16,21 +16,6 @@ export interface AuditSink {
   reopen(): void
   /** Writes any pending lines and closes the device. */
   close(): void
-  /** Returns the space on the disk that the device writes to. Absent if it does not write to a disk. */
-  disk?(): AuditDiskSpace | undefined
-}
-
-/** Disk space figures, in bytes. */
-export interface AuditDiskSpace {
-  /** The space available to a non-root process. `undefined` if the system does not report it. */
-  readonly free: number | undefined
-  /** The space that should remain free. */
-  readonly reserve: number
-  /**
-   * How much of `reserve` is preallocated in a placeholder file (see `ballast.ts`). `undefined` if there is no such
-   * file.
-   */
-  readonly held: number | undefined
 }
 
 export class AuditWriteError extends Error {
@@ -53,18 +38,12 @@ export interface LineDevice {
   take(bytes: Uint8Array, offset: number): number
   reopen(): void
   close(): void
-  /** See `AuditSink.disk`. */
-  readonly disk?: () => AuditDiskSpace | undefined
 }
 
-export interface WaitingLine {
-  readonly line: string
+interface Batch {
+  text: string
   readonly resolve: () => void
   readonly reject: (error: Error) => void
-}
-
-interface Batch extends Omit<WaitingLine, 'line'> {
-  text: string
 }
 
 const NEWLINE = 0x0a
@@ -86,7 +65,7 @@ export function createLineSink(device: LineDevice): AuditSink {
       if (held !== 'same') midLine = held === 'torn'
       takeAll(Buffer.from((midLine ? '\n' : '') + batch.text))
     } catch (cause) {
-      rejectAll([batch], device, cause)
+      batch.reject(new AuditWriteError(`cannot write to ${device.name}: ${errorMessage(cause)}`, { cause }))
       return
     }
     batch.resolve()
@@ -121,16 +100,5 @@ export function createLineSink(device: LineDevice): AuditSink {
       closed = true
       device.close()
     },
-    disk: () => device.disk?.(),
   }
-}
-
-/** Rejects every line in `batch` with an `AuditWriteError`. `name` is the device's name in messages. */
-export function rejectAll(
-  batch: readonly Pick<WaitingLine, 'reject'>[],
-  { name }: { readonly name: string },
-  cause: unknown,
-): void {
-  const error = new AuditWriteError(`cannot write to ${name}: ${errorMessage(cause)}`, { cause })
-  for (const { reject } of batch) reject(error)
 }

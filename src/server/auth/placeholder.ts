@@ -36,7 +36,6 @@ export function createPlaceholder(type: string): Backend | undefined {
   }
   return {
     type,
-    about: `Placeholder for the ${type} auth method. It can be enabled, tuned and listed, but none of its paths are implemented on this server.`,
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists: () => undefined,

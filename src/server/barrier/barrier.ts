@@ -10,7 +10,7 @@
  *
  * While sealed, the barrier has no keys or plaintext values in memory (security statement S45).
  */
-import type { Storage, Write } from '../storage/index.ts'
+import type { Storage } from '../storage/index.ts'
 import { keyCopy } from './key-bytes.ts'
 import { MAX_ENCRYPTIONS, newKeyring, type Rotation, wipe } from './keyring.ts'
 import { type ActiveKey, loadKeyring, sealed, storeKeyring, Unsealed } from './unsealed.ts'
@@ -43,11 +43,6 @@ export interface Barrier {
   /** Updates the automatic rotation settings, which are stored in the keyring. */
   setRotation(rotation: Rotation): Promise<void>
   readonly activeKey: ActiveKey
-  /**
-   * Re-encrypts the keyring with a new root key. The barrier keeps its own copy of `rootKey` in memory. The writes in
-   * `alongside` are added, unchanged, to the same commit. After the commit, the old root key no longer works.
-   */
-  changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void>
   /** Encrypts data that is not stored in the barrier (batch tokens). Decryption needs the same context. */
   encrypt(context: string, plain: Uint8Array): Buffer
   /**
@@ -124,7 +119,6 @@ export function createBarrier(options: BarrierOptions): Barrier {
     get activeKey() {
       return unsealed().activeKey
     },
-    changeRootKey: async (rootKey, alongside) => unsealed().changeRootKey(rootKey, alongside),
     // Prefix the context with NUL. A stored entry uses its path as the context, and paths never contain NUL. This
     // ciphertext therefore cannot be swapped with that of a stored entry.
     encrypt: (context, plain) => unsealed().encrypt(`\0${context}`, plain),

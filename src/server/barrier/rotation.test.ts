@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStorage, type Storage } from '../storage/index.ts'
 import { encryptSealed } from './cipher.ts'
-import { code, dump, gated, isZero, makeBarrier, options, put, rootKey, textAt, turn } from './fixture.helper.ts'
+import { code, dump, makeBarrier, options, put, rootKey, textAt } from './fixture.helper.ts'
 import { createBarrier, MAX_ENCRYPTIONS } from './index.ts'
 import { decodeKeyring, encodeKeyring, isNewerKeyring, newKeyring } from './keyring.ts'
 
@@ -146,71 +146,5 @@ describe('rotation', () => {
     await barrier.setRotation({ enabled: true, maxOperations: 5, interval: 0 })
     await barrier.rotateIfDue()
     expect(barrier.activeKey.term).toBe(2)
-  })
-})
-
-describe('changing the root key', () => {
-  const other = randomBytes(32)
-  const beside = { kind: 'put', key: 'core/beside', value: Buffer.from('text') } as const
-
-  it('makes the new key unseal the keyring, and the old key fail', async () => {
-    const { barrier, lower } = await makeBarrier()
-    await barrier.view('a/').commit([put('x')])
-    const given = Buffer.from(other)
-    await barrier.changeRootKey(given, [beside])
-    // The barrier has its own copy of the key, so the caller can wipe this one.
-    given.fill(0)
-    await barrier.rotate()
-    await barrier.view('a/').commit([put('y')])
-    expect(Buffer.from(lower.get('core/beside') ?? []).toString()).toBe('text')
-    expect(() => createBarrier({ lower, ...options }).unseal(rootKey)).toThrow(code('barrier-wrong-key'))
-    const fresh = createBarrier({ lower, ...options })
-    fresh.unseal(other)
-    expect([textAt(fresh.view('a/'), 'x'), textAt(fresh.view('a/'), 'y')]).toEqual(['x', 'y'])
-  })
-
-  it('has no effect, and writes none of the accompanying entries, if the commit fails', async () => {
-    const gate = gated(createMemoryStorage())
-    const { barrier } = await makeBarrier(gate.storage)
-    await barrier.ready()
-    gate.fail()
-    await expect(barrier.changeRootKey(other, [beside])).rejects.toThrow('disk')
-    gate.open()
-    await barrier.rotate()
-    const fresh = createBarrier({ lower: gate.storage, ...options })
-    fresh.unseal(rootKey)
-    expect(fresh.activeKey.term).toBe(2)
-    expect(gate.storage.get('core/beside')).toBeUndefined()
-  })
-
-  it('is serialized with rotations, so none of them restores the old key', async () => {
-    const { barrier, lower } = await makeBarrier()
-    await Promise.all([barrier.rotate(), barrier.changeRootKey(other, []), barrier.rotate(), barrier.rotate()])
-    const fresh = createBarrier({ lower, ...options })
-    fresh.unseal(other)
-    expect(fresh.activeKey.term).toBe(4)
-  })
-
-  it('takes effect even if the barrier is sealed during the commit, and leaves no key in memory', async () => {
-    const gate = gated(createMemoryStorage())
-    const { barrier } = await makeBarrier(gate.storage)
-    await barrier.ready()
-    gate.shut()
-    const change = barrier.changeRootKey(other, [beside])
-    await turn()
-    barrier.seal()
-    gate.open()
-    await change
-    expect(barrier.sealed).toBe(true)
-    const fresh = createBarrier({ lower: gate.storage, ...options })
-    fresh.unseal(other)
-    expect(fresh.sealed).toBe(false)
-  })
-
-  it('is rejected while sealed', async () => {
-    const { barrier } = await makeBarrier()
-    barrier.seal()
-    await expect(barrier.changeRootKey(other, [])).rejects.toEqual(code('barrier-sealed'))
-    expect(isZero(other)).toBe(false)
   })
 })

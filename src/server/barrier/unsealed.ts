@@ -10,9 +10,8 @@
  *
  * After unsealing, the barrier does not know how much of the last block was used, so it reserves a new block.
  */
-import type { Storage, Write } from '../storage/index.ts'
+import type { Storage } from '../storage/index.ts'
 import { decryptSealed, encryptSealed, NoncePool, termOf } from './cipher.ts'
-import { keyCopy } from './key-bytes.ts'
 import { BarrierError, corrupt } from './errors.ts'
 import {
   activeTerm,
@@ -60,7 +59,7 @@ export class Unsealed {
   readonly names: Names
   readonly #options: UnsealedOptions
   readonly #nonces: NoncePool
-  #rootKey: Buffer
+  readonly #rootKey: Buffer
   #keyring: Keyring
   /** The active term and its key, cached for speed. */
   #active: TermKey
@@ -164,14 +163,6 @@ export class Unsealed {
     if (isRotationDue(this.#keyring, this.#used, this.#options.now())) await this.rotate()
   }
 
-  /**
-   * Re-encrypts the keyring with the new root key, in the same commit as the `alongside` writes. Copies `rootKey`, so
-   * the caller can wipe its own buffer.
-   */
-  changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void> {
-    return this.#change(() => this.#keyring, { rootKey: keyCopy(rootKey), alongside })
-  }
-
   wipe(): void {
     this.#wiped = true
     wipe(this.#keyring)
@@ -204,38 +195,23 @@ export class Unsealed {
   }
 
   /** Queues a keyring change. It runs after the previous change, even if that one failed. */
-  #change(next: () => Keyring, newRoot?: NewRoot): Promise<void> {
-    const change = this.#replace(next, this.#changes, newRoot)
+  #change(next: () => Keyring): Promise<void> {
+    const change = this.#replace(next, this.#changes)
     this.#changes = change.catch(() => undefined)
     return change
   }
 
   /** Stores the new keyring, then switches to it. */
-  async #replace(next: () => Keyring, before: Promise<unknown>, newRoot: NewRoot | undefined): Promise<void> {
+  async #replace(next: () => Keyring, before: Promise<unknown>): Promise<void> {
     await before
-    if (this.#wiped) {
-      newRoot?.rootKey.fill(0)
-      throw sealed()
-    }
+    if (this.#wiped) throw sealed()
     const keyring = next()
-    const { rootKey = this.#rootKey, alongside = [] } = newRoot ?? {}
     try {
-      await storeKeyring(keyring, rootKey, this.#nonces.take(), this.#options.lower, alongside)
-      // Fail if the barrier was sealed during the write, unless the write changed the root key. The new root key is
-      // already in effect, and an error would make the caller keep the old key.
-      if (this.#wiped && newRoot === undefined) throw sealed()
+      await storeKeyring(keyring, this.#rootKey, this.#nonces.take(), this.#options.lower)
+      if (this.#wiped) throw sealed()
     } catch (error) {
-      newRoot?.rootKey.fill(0)
       if (activeTerm(keyring).key !== this.#active.key) activeTerm(keyring).key.fill(0)
       throw error
-    }
-    if (newRoot !== undefined) {
-      this.#rootKey.fill(0)
-      this.#rootKey = rootKey
-    }
-    if (this.#wiped) {
-      rootKey.fill(0)
-      return
     }
     this.#use(keyring)
   }
@@ -249,11 +225,6 @@ export class Unsealed {
   }
 }
 
-interface NewRoot {
-  readonly rootKey: Buffer
-  readonly alongside: readonly Write[]
-}
-
 export function sealed(): BarrierError {
   return new BarrierError('barrier-sealed', 'the barrier is sealed')
 }
@@ -263,12 +234,11 @@ export async function storeKeyring(
   rootKey: Buffer,
   nonce: Uint8Array,
   lower: Storage,
-  alongside: readonly Write[] = [],
 ): Promise<void> {
   const plain = encodeKeyring(keyring)
   const value = encryptSealed(plain, { term: KEYRING_TERM, key: rootKey, nonce, context: KEYRING_KEY })
   plain.fill(0)
-  await lower.commit([{ kind: 'put', key: KEYRING_KEY, value }, ...alongside])
+  await lower.commit([{ kind: 'put', key: KEYRING_KEY, value }])
 }
 
 /** Checks whether the store has a keyring. Without one, none of its entries can be decrypted. */

@@ -8,26 +8,20 @@
  */
 import { randomFillSync } from 'node:crypto'
 import { createBarrier, keySpace } from '../barrier/index.ts'
-import { CORS_HEADERS, type CorsConfig, type LoggersPort } from '../engines/system/index.ts'
-import type { JsonObject } from '../../base/json/index.ts'
 import { LogicalError } from '../logical/index.ts'
-import type { UserLockoutSettings } from '../logical/user-lockout.ts'
 import { createSeal } from '../seal/index.ts'
 import { type PhysicalStorage, stageStorage } from '../storage/index.ts'
-import { Activity } from './activity.ts'
-import type { AuditDeviceReport, AuditEnvironment } from './audit-devices.ts'
+import type { AuditEnvironment } from './audit-devices.ts'
 import { createSteadyClock } from './clock.ts'
 import { type Content, contentOf, fill } from './content.ts'
 import type { Report } from './events.ts'
 import { handleUnsealed } from './handle.ts'
-import { type LeaseTtl, SYSTEM_LEASE_TTL } from './lease-ttl.ts'
 import { createAuditedRoot } from './root-token.ts'
 import { replyToError } from './reply.ts'
 import type { CoreReply, CoreRequest } from './request.ts'
 import { openSession, type Session } from './session.ts'
 import { createSnapshots } from './snapshots.ts'
 import { isStatusPath, type StatusHost, statusReply } from './status.ts'
-import type { EmbeddedServerInfo } from './system-host.ts'
 
 export interface CoreOptions {
   readonly storage: PhysicalStorage
@@ -40,22 +34,12 @@ export interface CoreOptions {
   readonly auditFolders?: readonly string[]
   /** This process's resources and limits for audit devices. */
   readonly auditPlace?: AuditEnvironment
-  /** Token TTLs to use when neither the mount nor the request sets them. Default: 768 hours each, as in Vault. */
-  readonly leaseTtl?: LeaseTtl
-  /** The startup configuration, for `sys/config/state/sanitized`. Must not contain secrets. */
-  readonly configState?: JsonObject
   /** Receives server events. By default they are discarded. */
   readonly report?: Report
-  /** Controls the log levels of the program that embeds this server. If omitted, `sys/loggers` is unavailable. */
-  readonly loggers?: LoggersPort | undefined
-  /** The host program's version, for `sys/plenum/status`. */
-  readonly version?: string
-  /** Returns the listener addresses, for `sys/plenum/status`. */
-  readonly listeners?: () => readonly string[]
   /** Whether to temporarily lock out users after repeated failed logins. Default: true. */
-  readonly userLockout?: boolean
-  /** The lockout threshold and durations. Default: the same as Vault. */
-  readonly userLockoutSettings?: UserLockoutSettings | undefined
+  readonly userLockout?: boolean | undefined
+  /** Whether that also applies to AppRole. Default: true. */
+  readonly appRoleLockout?: boolean | undefined
   /** Interval in milliseconds for purging expired tokens and checking whether key rotation is due. Default: 30,000. */
   readonly sweepEveryMs?: number
 }
@@ -64,10 +48,10 @@ export interface InitializeOptions {
   readonly shares: number
   readonly threshold: number
   /**
-   * Called with the unseal keys and the root token before anything is written. If the returned promise rejects, nothing
+   * Called with the unseal keys before anything is written. If the returned promise rejects, nothing
    * is written.
    */
-  readonly beforeCommit?: ((keys: readonly Buffer[], storeId: string, rootToken: string) => Promise<void>) | undefined
+  readonly beforeCommit?: ((keys: readonly Buffer[], storeId: string) => Promise<void>) | undefined
   /** Initial contents, copied from another store. Default: empty. */
   readonly content?: Content | undefined
 }
@@ -76,10 +60,6 @@ export interface Core {
   handle(request: CoreRequest): CoreReply | Promise<CoreReply>
   readonly initialized: boolean
   readonly sealed: boolean
-  /**
-   * The CORS settings, with the full list of allowed headers. `undefined` if CORS is disabled or the server is sealed.
-   */
-  readonly cors: CorsConfig | undefined
   /** Empty while uninitialised. */
   readonly storeId: string
   /** Returns all stored data except tokens, to initialize another store. @throws {BarrierError} while sealed */
@@ -97,8 +77,8 @@ export interface Core {
   /** Number of key shares required to unseal. 0 while uninitialised. */
   readonly threshold: number
   /**
-   * Creates a root token, given the unseal key. The HTTP equivalent, `sys/generate-root`, requires a quorum of key
-   * shares and a sudo token. In the audit log, this call appears as an anonymous request to that path.
+   * Creates a root token, given the unseal key. In the audit log, this call appears as an anonymous request to
+   * `sys/generate-root/update`.
    */
   generateRootToken(key: Buffer): Promise<string>
   seal(): Promise<void>
@@ -109,8 +89,6 @@ export interface Core {
    * clock. Does nothing while sealed.
    */
   tidyUp(): Promise<void>
-  /** Returns the status of each audit device since the last unseal. Empty while sealed. */
-  auditStatus(): readonly AuditDeviceReport[]
   close(): Promise<void>
 }
 
@@ -119,19 +97,11 @@ const elapsed = (): number => performance.now()
 
 export function createCore(options: CoreOptions): Core {
   const { storage, random = systemRandom, report = () => undefined } = options
-  const { now = createSteadyClock(Date.now, elapsed), leaseTtl = SYSTEM_LEASE_TTL } = options
-  const about: EmbeddedServerInfo = {
-    started: now(),
-    version: options.version ?? '',
-    storageType: options.storageType,
-    listeners: options.listeners ?? (() => []),
-  }
+  const { now = createSteadyClock(Date.now, elapsed) } = options
   const reportBug = (error: unknown, requestId = ''): void => report({ kind: 'internal-error', error, requestId })
   const barrier = createBarrier({ lower: storage, random, now })
   const seal = createSeal({ lower: storage, barrier, random })
   const snapshots = createSnapshots({ storage, barrier, seal, now, sealServer: () => sealNow() })
-  const activity = new Activity()
-  const { configState = {} } = options
   let session: Session | undefined
   /** Shared by concurrent unseal calls, so that the unsealed state (`Session`) is created only once. */
   let opening: Promise<void> | undefined
@@ -144,8 +114,6 @@ export function createCore(options: CoreOptions): Core {
       await snapshots.settled()
       const result = await seal.submitUnsealKey(text)
       if (!result.sealed) await startSession()
-      else if (result.progress > 0)
-        report({ kind: 'unseal-progress', progress: result.progress, threshold: result.threshold })
       return result
     },
     resetUnseal: () => seal.resetUnseal(),
@@ -167,19 +135,12 @@ export function createCore(options: CoreOptions): Core {
       started = await openSession({
         barrier,
         now,
-        elapsed,
         random,
         auditFolders: options.auditFolders ?? [],
         userLockout: options.userLockout ?? true,
-        userLockoutSettings: options.userLockoutSettings ?? {},
+        appRoleLockout: options.appRoleLockout ?? true,
         auditPlace: options.auditPlace ?? {},
         report,
-        loggers: options.loggers,
-        about,
-        leaseTtl,
-        activity,
-        configState,
-        seal,
         sealServer: sealNow,
         snapshots,
       })
@@ -192,7 +153,6 @@ export function createCore(options: CoreOptions): Core {
       throw new LogicalError('sealed', 'Vault is sealed', 'bare')
     }
     session = started
-    report({ kind: 'unsealed' })
     sweeper = setInterval(() => void tidyUp(started), options.sweepEveryMs ?? 30_000).unref()
   }
 
@@ -203,13 +163,10 @@ export function createCore(options: CoreOptions): Core {
   async function tidyUp(current: Session): Promise<void> {
     try {
       if (session === current) await barrier.rotateIfDue()
-      let count = 0
       let removed: number
       do {
         removed = session === current ? await current.tokens.sweep(now()) : 0
-        count += removed
       } while (removed > 0)
-      if (count > 0) report({ kind: 'tokens-expired', count })
     } catch (error) {
       // Ignore the error if the server was sealed during the cleanup. The work resumes after the next unseal.
       if (session === current) reportBug(error)
@@ -222,10 +179,7 @@ export function createCore(options: CoreOptions): Core {
     clearInterval(sweeper)
     seal.sealNow()
     ending?.tokens.reset()
-    ending?.rekey.cancel()
-    ending?.rootGeneration.cancel()
     ending?.occupancy.end()
-    if (ending !== undefined) report({ kind: 'sealed' })
     return Promise.resolve()
   }
 
@@ -245,26 +199,19 @@ export function createCore(options: CoreOptions): Core {
     const first = await openSession({
       barrier: newBarrier,
       now,
-      elapsed,
       random,
       auditFolders: [],
       userLockout: false,
-      userLockoutSettings: {},
+      appRoleLockout: false,
       auditPlace: {},
       report: () => undefined,
-      about,
-      leaseTtl,
-      activity: new Activity(),
-      configState: {},
-      seal: newSeal,
       sealServer: () => Promise.resolve(),
       snapshots,
     })
     const { token } = await first.tokens.createRoot()
-    await beforeCommit?.(keys, newSeal.status().storeId, token)
+    await beforeCommit?.(keys, newSeal.status().storeId)
     await staged.release()
     newBarrier.seal()
-    report({ kind: 'initialized', shares, threshold })
     return { keys, rootToken: token }
   }
 
@@ -274,10 +221,6 @@ export function createCore(options: CoreOptions): Core {
     },
     get sealed() {
       return session === undefined
-    },
-    get cors() {
-      const config = session?.config.cors.get() ?? undefined
-      return config && { ...config, allowedHeaders: [...CORS_HEADERS, ...config.allowedHeaders] }
     },
     get storeId() {
       return seal.status().storeId
@@ -289,7 +232,7 @@ export function createCore(options: CoreOptions): Core {
       if (isStatusPath(request.path))
         return statusReply(request, status).catch((error: unknown) => replyToError(error, reportBug))
       if (session === undefined) return replyToError(new LogicalError('sealed', 'Vault is sealed', 'bare'), reportBug)
-      return handleUnsealed(request, session, { time: now(), elapsed, activity, report })
+      return handleUnsealed(request, session)
     },
     content: () => contentOf(barrier),
     initialize,
@@ -309,7 +252,6 @@ export function createCore(options: CoreOptions): Core {
       if (session !== undefined) await tidyUp(session)
     },
     reopenAudit: () => session?.audit.reopen(),
-    auditStatus: () => session?.auditDevices.reports() ?? [],
     async close() {
       if (session !== undefined) await sealNow()
       await storage.close()

@@ -1,7 +1,6 @@
 /** The state of one request as it passes through the pipeline. Only pipeline steps modify it. */
 import type { JsonObject } from '../../base/json/index.ts'
 import type { Operation, TokenEntry } from '../logical/index.ts'
-import type { Verdict } from '../quota/index.ts'
 import type { Mounted } from './mounts.ts'
 import type { CoreRequest } from './request.ts'
 
@@ -12,7 +11,7 @@ export interface Exchange {
   readonly time: number
   /** The request path. Ends in a slash for list and scan operations. */
   readonly path: string
-  operation: Operation | 'help'
+  operation: Operation
   data: JsonObject | undefined
   /** The response-wrapping TTL in seconds. 0 means that the response is not wrapped. */
   readonly wrapTtl: number
@@ -21,8 +20,6 @@ export interface Exchange {
   rest: string
   /** True if the path is unauthenticated, so no token or policy is checked. */
   open: boolean
-  /** The result of the rate limit check, or `undefined` before that check. */
-  limit: Verdict | undefined
   caller: TokenEntry | undefined
   sudo: boolean
   grantedBy: readonly string[] | undefined

@@ -1,23 +1,19 @@
 /**
  * Builds a request's state (`Exchange`) and runs the request through the pipeline. Requests that no caller may make,
- * such as those for an unknown namespace, are rejected first. This file also tracks in-flight requests, response
- * statuses and slow requests.
+ * such as those for an unknown namespace, are rejected first.
  */
 import { randomUUID } from 'node:crypto'
 import type { JsonObject } from '../../base/json/index.ts'
 import type { Operation } from '../logical/index.ts'
-import type { Activity } from './activity.ts'
-import type { Report } from './events.ts'
 import type { Exchange } from './exchange.ts'
 import { runPipeline } from './pipeline.ts'
-import { replyTo, replyToError, withLimit } from './reply.ts'
+import { replyTo, replyToError } from './reply.ts'
 import type { CoreMethod, CoreReply, CoreRequest } from './request.ts'
 import type { Session } from './session.ts'
 import { contextOf, parseWrapTtl } from './wrapping.ts'
 
-const OPERATIONS: Readonly<Record<Exclude<CoreMethod, 'HEAD'>, Operation | 'help'>> = {
+const OPERATIONS: Readonly<Record<Exclude<CoreMethod, 'HEAD'>, Operation>> = {
   GET: 'read',
-  HELP: 'help',
   LIST: 'list',
   SCAN: 'scan',
   POST: 'update',
@@ -26,67 +22,28 @@ const OPERATIONS: Readonly<Record<Exclude<CoreMethod, 'HEAD'>, Operation | 'help
   DELETE: 'delete',
 }
 
-/** Any non-empty value of the `help` parameter counts as true, as in Vault. */
-function asksForHelp({ method, query }: CoreRequest): boolean {
-  const help = query?.['help']
-  return method === 'GET' && help !== undefined && help !== ''
-}
-
-interface RequestHandlingContext {
-  /** The request's arrival time, in Unix milliseconds. */
-  readonly time: number
-  /** A monotonic clock, in milliseconds. */
-  readonly elapsed: () => number
-  readonly activity: Activity
-  readonly report: Report
-}
-
 /** Handles one request on an unsealed server. Never rejects. */
-export async function handleUnsealed(
-  request: CoreRequest,
-  session: Session,
-  { time, elapsed, activity, report }: RequestHandlingContext,
-): Promise<CoreReply> {
+export async function handleUnsealed(request: CoreRequest, session: Session): Promise<CoreReply> {
   const refused = refuseEarly(request)
   if (refused !== undefined) return refused
   session.occupancy.enter()
-  const began = elapsed()
   const requestId = randomUUID()
-  const reportBug = (error: unknown): void => report({ kind: 'internal-error', error, requestId })
-  let exchange: Exchange | undefined
-  let status = 500
+  const reportBug = (error: unknown): void => session.report({ kind: 'internal-error', error, requestId })
   try {
-    exchange = exchangeOf(request, requestId, time)
-    activity.begin(exchange)
+    const exchange = exchangeOf(request, requestId, session.now())
     const outcome = await runPipeline(exchange, session)
-    reportSlow(exchange, session.now(), report)
-    const reply =
-      outcome.kind === 'refused'
-        ? replyToError(outcome.error, reportBug)
-        : replyTo(outcome, contextOf(exchange, session))
-    status = reply.status
-    if (exchange.open && (outcome.kind === 'auth' || outcome.kind === 'wrapped')) activity.loggedIn()
-    return withLimit(reply, exchange.limit, session.rateLimits.config.responseHeaders)
+    if (outcome.kind === 'refused') return replyToError(outcome.error, reportBug)
+    return replyTo(outcome, contextOf(exchange, session))
   } catch (error) {
     return replyToError(error, reportBug)
   } finally {
-    if (exchange !== undefined) activity.end(exchange, status, began, elapsed())
     session.occupancy.leave()
   }
 }
 
-/** Threshold for reporting a slow request. Measured from arrival, including audit writes. */
-const SLOW_MS = 1000
-
-function reportSlow({ id, time, operation, mounted }: Exchange, now: number, report: Report): void {
-  const milliseconds = now - time
-  if (milliseconds < SLOW_MS) return
-  report({ kind: 'slow-request', requestId: id, operation, mount: mounted?.entry.path ?? '', milliseconds })
-}
-
 /** @throws {LogicalError} 400 if the wrap TTL header is invalid */
 function exchangeOf(request: CoreRequest, id: string, time: number): Exchange {
-  const operation = asksForHelp(request) ? 'help' : OPERATIONS[request.method === 'HEAD' ? 'GET' : request.method]
+  const operation = OPERATIONS[request.method === 'HEAD' ? 'GET' : request.method]
   return {
     request,
     id,
@@ -99,7 +56,6 @@ function exchangeOf(request: CoreRequest, id: string, time: number): Exchange {
     mounted: undefined,
     rest: '',
     open: false,
-    limit: undefined,
     caller: undefined,
     sudo: false,
     grantedBy: undefined,

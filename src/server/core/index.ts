@@ -1,7 +1,4 @@
 export type { AuditEnvironment } from './audit-devices.ts'
 export { type Core, createCore, type InitializeOptions } from './core.ts'
-export type { Flaw, MalformedRequest, Report, ServerEvent } from './events.ts'
-export { systemLeaseTtl } from './lease-ttl.ts'
-export type { CorsConfig, LoggersPort } from '../engines/system/index.ts'
-export { VAULT_VERSION } from './vault-version.ts'
+export type { Report, ServerEvent } from './events.ts'
 export { type CoreMethod, type CoreReply, type CoreRequest, takesUpload } from './request.ts'

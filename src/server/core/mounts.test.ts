@@ -63,15 +63,12 @@ describe('the mount table', () => {
     })
   })
 
-  it('persists a move and tuned settings across a restart', async () => {
+  it('persists tuned settings across a restart', async () => {
     const storage = createMemoryStorage()
     const table = open(storage)
-    await table.enable(mount('a/'))
-    await table.move('a/', 'b/c/')
+    await table.enable(mount('b/c/'))
     await table.change('b/c/', (entry) => ({ config: { ...entry.config, allowedResponseHeaders: ['X-A'] } }))
-    expect(table.route('a/x')).toBeUndefined()
     const again = open(storage)
-    expect(again.get('a/')).toBeUndefined()
     expect(again.route('b/c/x')).toMatchObject({
       rest: 'x',
       mounted: { entry: { uuid: 'uuid-1', config: { allowedResponseHeaders: ['X-A'] } } },
@@ -96,28 +93,12 @@ describe('the mount table', () => {
     ).toEqual(['a/', 'b/'])
   })
 
-  it('keeps serving the old path when a move cannot be stored', async () => {
-    const storage = createMemoryStorage()
-    let full = false
-    const table = open({
-      ...storage,
-      get: (key) => storage.get(key),
-      commit: (batch) => (full ? Promise.reject(new Error('the disk is full')) : storage.commit(batch)),
-    })
-    await table.enable(mount('a/'))
-    full = true
-    await expect(table.move('a/', 'b/')).rejects.toThrow('the disk is full')
-    expect(table.get('a/')?.entry.path).toBe('a/')
-    expect(table.get('b/')).toBeUndefined()
-  })
-
   it('S40: removes a mount from the table only after its cleanup has finished', async () => {
     const storage = createMemoryStorage()
     const table = open(storage)
     await table.enable(mount('a/'))
     const power = () => Promise.reject(new Error('power cut'))
     await expect(table.disable('a/', 'no', power)).rejects.toThrow('power cut')
-    await expect(table.move('a/', 'b/', power)).rejects.toThrow('power cut')
     expect([table.get('a/')?.entry.path, open(storage).get('a/')?.entry.path]).toEqual(['a/', 'a/'])
     const seen: (string | undefined)[] = []
     const look = (): Promise<void> => {
@@ -130,19 +111,11 @@ describe('the mount table', () => {
     expect(open(storage).get('a/')).toBeUndefined()
   })
 
-  it('can move a mount to a subpath or parent of its own path', async () => {
-    const table = open(createMemoryStorage())
-    await table.enable(mount('a/'))
-    await table.move('a/', 'a/b/')
-    await table.move('a/b/', 'a/')
-    expect(table.get('a/')?.entry.uuid).toBe('uuid-1')
-  })
-
-  it('S41: rejects a move to a reserved system path', async () => {
+  it('S41: rejects a reserved system path', async () => {
     const table = open(createMemoryStorage())
     await table.enable(mount('a/'))
     for (const to of ['sys/', 'sys/a/', 'auth/a/', 'cubbyhole/', 'identity/a/', ' sys/', '//'])
-      await expect(table.move('a/', to)).rejects.toThrow(/cannot mount|whitespace/)
+      await expect(table.enable(mount(to))).rejects.toThrow(/cannot mount|whitespace/)
     expect(table.get('a/')).toBeDefined()
   })
 

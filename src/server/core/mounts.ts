@@ -10,7 +10,6 @@ import type { Backend } from '../logical/index.ts'
 import { INHERIT, type MountConfig } from '../engines/system/index.ts'
 import type { Storage } from '../storage/index.ts'
 import { KeyedMutex } from '../../base/concurrency/index.ts'
-import type { Report } from './events.ts'
 
 export type MountClass = 'secret' | 'auth' | 'system'
 
@@ -70,7 +69,6 @@ export interface MountTableOptions {
   readonly erase: (entry: MountEntry) => Promise<void>
   readonly random: (bytes: number) => Buffer
   readonly uuid: () => string
-  readonly report: Report
 }
 
 export class MountTable {
@@ -142,17 +140,6 @@ export class MountTable {
     return this.#mounts.get(path)
   }
 
-  /** Returns all mounts, sorted by path. */
-  all(): Mounted[] {
-    return [...this.#mounts.values()].sort((a, b) => (a.entry.path < b.entry.path ? -1 : 1))
-  }
-
-  /** Returns the current entry of the mount with this UUID. The lookup still works after the mount has moved. */
-  current(uuid: string): MountEntry | undefined {
-    for (const { entry } of this.#mounts.values()) if (entry.uuid === uuid) return entry
-    return undefined
-  }
-
   /** Returns either the auth mounts or the non-auth mounts, depending on `wanted`. The result is sorted by path. */
   list(wanted: 'auth' | 'secret'): MountEntry[] {
     return [...this.#mounts.values()]
@@ -178,11 +165,10 @@ export class MountTable {
     if (backend === undefined) throw invalidRequest(`plugin not found in the catalog: ${mount.type}`)
     await this.#store([...this.#stored(), entry])
     this.#serve({ entry, backend })
-    this.#options.report({ kind: 'mount-made', path: entry.path, type: entry.type })
   }
 
-  /** @throws {LogicalError} if the path is invalid, reserved, or in use by a mount other than `moving`. */
-  #checkFree({ path, class: of }: Pick<MountEntry, 'path' | 'class'>, moving?: string): void {
+  /** @throws {LogicalError} if the path is invalid, reserved, or in use. */
+  #checkFree({ path, class: of }: Pick<MountEntry, 'path' | 'class'>): void {
     if (!/^[^\s/]+(?:\/[^\s/]+)*\/$/.test(path))
       throw invalidRequest('mount path must not be empty or contain whitespace')
     const shown = of === 'auth' ? path.slice('auth/'.length) : path
@@ -190,29 +176,9 @@ export class MountTable {
       throw new LogicalError('permission-denied', `cannot mount "${shown}"`, 'bare')
     }
     for (const taken of this.#mounts.keys()) {
-      if (taken !== moving && (taken.startsWith(path) || path.startsWith(taken)))
+      if (taken.startsWith(path) || path.startsWith(taken))
         throw invalidRequest(`path is already in use at ${shown === path ? taken : taken.slice('auth/'.length)}`)
     }
-  }
-
-  /**
-   * Moves a mount to a new path. The mount's data stays in place, because it is stored under the mount's UUID and
-   * accessor, which do not change. The `before` callback runs before the new path is stored.
-   * @throws {LogicalError} if the mount does not exist or is built in, or if the new path is unavailable
-   */
-  move(from: string, to: string, before: () => Promise<void> = nothing): Promise<void> {
-    return this.#turns.run(TABLE_KEY, async () => {
-      const mounted = this.#mounts.get(from)
-      if (mounted === undefined) throw invalidRequest(`no matching mount at ${JSON.stringify(from)}`)
-      if (!isStored(mounted.entry)) throw invalidRequest(`cannot remount ${JSON.stringify(from)}`)
-      const entry = { ...mounted.entry, path: to }
-      this.#checkFree(entry, from)
-      await before()
-      await this.#store([...this.#stored().filter(({ path }) => path !== from), entry])
-      this.#mounts.delete(from)
-      this.#serve({ entry, backend: mounted.backend })
-      this.#options.report({ kind: 'mount-moved', from, to })
-    })
   }
 
   /**
@@ -234,7 +200,6 @@ export class MountTable {
         this.#mounts.set(path, mounted)
         throw error
       }
-      this.#options.report({ kind: 'mount-removed', path, type: mounted.entry.type })
       await this.#options.erase(mounted.entry)
     })
   }

@@ -3,7 +3,6 @@
  * caller's token if it has no uses left.
  */
 import { type AuthBlock, invalidRequest, type LogicalResponse } from '../logical/index.ts'
-import { helpFor } from './help.ts'
 import type { Exchange } from './exchange.ts'
 import { loginNameOf } from './login-name.ts'
 import type { Outcome } from './reply.ts'
@@ -12,14 +11,9 @@ import type { Session } from './session.ts'
 export function performRequest(exchange: Exchange): LogicalResponse | Promise<LogicalResponse> {
   const { mounted, request } = exchange
   if (mounted === undefined) throw new Error('internal error: a request passed all checks although it matches no mount')
-  const { operation } = exchange
-  if (operation === 'help') {
-    const described = { path: mounted.entry.path, backend: mounted.backend }
-    return { kind: 'document', data: helpFor(described, exchange.rest) }
-  }
   return mounted.backend.handle({
     id: exchange.id,
-    operation,
+    operation: exchange.operation,
     mountPoint: mounted.entry.path,
     path: exchange.rest,
     data: exchange.data ?? (Object.create(null) as Record<string, never>),

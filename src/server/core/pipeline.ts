@@ -7,15 +7,7 @@
  * closed: an error in any step rejects the request.
  */
 import type { AuditedRequest, AuditedResponse } from '../audit/index.ts'
-import {
-  authenticate,
-  authorize,
-  consumeUse,
-  decideCreateOrUpdate,
-  findMount,
-  limitRate,
-  requireMount,
-} from './steps.ts'
+import { authenticate, authorize, consumeUse, decideCreateOrUpdate, findMount, requireMount } from './steps.ts'
 import type { Exchange } from './exchange.ts'
 import { performLogin } from './login.ts'
 import { issueToken, performRequest, retireSpentToken } from './perform.ts'
@@ -38,7 +30,6 @@ interface Refused {
  */
 export const REQUEST_CHECKS: readonly Step[] = [
   { name: 'find-mount', run: findMount },
-  { name: 'limit-rate', run: limitRate },
   { name: 'check-wrapping-token', run: checkWrappingToken },
   { name: 'authenticate', run: authenticate },
   // The request counts against the token's use limit even if a later step rejects the request.
@@ -60,12 +51,8 @@ export async function runPipeline(exchange: Exchange, session: Session): Promise
 async function execute(exchange: Exchange, session: Session, refusal: Refused | undefined): Promise<Outcome | Refused> {
   const { audit } = session
   if (!audit.enabled) return refusal ?? perform(exchange, session)
-  // Skip the audit log for a rate-limited request, because a flood could fill the disk. The quota configuration can
-  // turn this logging on.
-  if (exchange.limit?.kind === 'exceeded' && refusal !== undefined && !session.rateLimits.config.auditRefusals)
-    return refusal
 
-  const audited = auditedRequest(exchange, session)
+  const audited = auditedRequest(exchange)
   const refused = refusal === undefined ? undefined : errorText(refusal.error)
   if (refusal !== undefined || hasNoEffect(exchange)) {
     // This request has no side effects, so it can run before it is audited. The request and response entries are then
@@ -110,14 +97,7 @@ function hasNoEffect({ operation, caller, wrapTtl }: Exchange): boolean {
   return isReading(operation) && (caller === undefined || caller.numUses === 0)
 }
 
-function auditedHeaders({ header }: Exchange['request'], session: Session): AuditedRequest['headers'] {
-  return Object.entries(session.config.auditedHeaders.get()).flatMap(([name, { hmac }]) => {
-    const value = header(name)
-    return value === undefined ? [] : [{ name, value, hmac }]
-  })
-}
-
-function auditedRequest(exchange: Exchange, session: Session): AuditedRequest {
+function auditedRequest(exchange: Exchange): AuditedRequest {
   const { request, mounted } = exchange
   return {
     id: exchange.id,
@@ -125,7 +105,6 @@ function auditedRequest(exchange: Exchange, session: Session): AuditedRequest {
     path: exchange.path,
     data: exchange.data,
     clientToken: request.token,
-    headers: auditedHeaders(request, session),
     caller: exchange.caller,
     remoteAddress: request.remoteAddress,
     remotePort: request.remotePort,

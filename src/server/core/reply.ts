@@ -6,7 +6,6 @@ import { BarrierError } from '../barrier/index.ts'
 import { type JsonObject, stringifyJson } from '../../base/json/index.ts'
 import { formatInstant } from '../logical/duration.ts'
 import { type AuthBlock, LogicalError, type LogicalResponse, type Operation, type WrapInfo } from '../logical/index.ts'
-import type { Verdict } from '../quota/index.ts'
 import { StorageKeyError, StoreError } from '../storage/index.ts'
 import type { CoreReply } from './request.ts'
 
@@ -17,12 +16,12 @@ const EMPTY_ERRORS = '{"errors":[]}\n'
 
 /** Routes whose data is also copied to the top level of the response, where older clients expect it. */
 const FLATTENED =
-  /^sys\/(?:audit|audit-hash\/.+|auth(?:\/.+)?|capabilities(?:-self|-accessor)?|ha-status|key-status|mounts(?:\/.+)?|policy(?:\/.*)?|rekey\/backup|remount|config\/cors|config\/auditing\/request-headers)$/
+  /^sys\/(?:audit|audit-hash\/.+|auth(?:\/.+)?|capabilities(?:-self|-accessor)?|mounts(?:\/.+)?|policy(?:\/.*)?)$/
 
 export interface ReplyContext {
   readonly id: string
   readonly path: string
-  readonly operation: Operation | 'help'
+  readonly operation: Operation
   readonly mountType: string
   /** The mount's default lease TTL, in seconds. */
   readonly defaultLeaseTtl: number
@@ -42,8 +41,6 @@ export function replyTo(outcome: Outcome, context: ReplyContext): CoreReply {
       return envelope(200, context, dataOf(outcome) ?? null, undefined, warnings)
     case 'data':
       return envelope(200, context, outcome.data, undefined, warnings, leaseSeconds(outcome.leaseDuration, context))
-    case 'document':
-      return { status: 200, body: `${stringifyJson(outcome.data)}\n` }
     case 'gone':
       return envelope(404, context, outcome.data, undefined, warnings)
     case 'auth':
@@ -51,11 +48,7 @@ export function replyTo(outcome: Outcome, context: ReplyContext): CoreReply {
     case 'accepted':
       return envelope(202, context, null, undefined, warnings)
     case 'raw':
-      return {
-        ...(outcome.contentType === undefined ? {} : { contentType: outcome.contentType }),
-        status: outcome.status,
-        body: outcome.body,
-      }
+      return { status: outcome.status, body: outcome.body }
     case 'stream':
       return { status: 200, body: undefined, stream: outcome.stream, headers: ['Content-Disposition', 'attachment'] }
     case 'wrapped':
@@ -64,15 +57,14 @@ export function replyTo(outcome: Outcome, context: ReplyContext): CoreReply {
 }
 
 /** Checks whether an operation is read-only. */
-export function isReading(operation: Operation | 'help'): boolean {
-  return operation === 'read' || operation === 'list' || operation === 'scan' || operation === 'help'
+export function isReading(operation: Operation): boolean {
+  return operation === 'read' || operation === 'list' || operation === 'scan'
 }
 
 /** Returns the `data` of a backend's response, for the response body and the audit log. */
 export function dataOf(outcome: Outcome): JsonObject | undefined {
   switch (outcome.kind) {
     case 'data':
-    case 'document':
       return outcome.data
     case 'gone':
       return outcome.data ?? undefined
@@ -82,7 +74,7 @@ export function dataOf(outcome: Outcome): JsonObject | undefined {
       // The audit log hashes only string values. Keep the body as one string, so that all of it is hashed (security
       // statement S11).
       return {
-        http_content_type: outcome.contentType ?? 'application/json',
+        http_content_type: 'application/json',
         http_raw_body: outcome.body,
         http_status_code: outcome.status,
       }
@@ -203,25 +195,6 @@ function wireAuth(auth: AuthBlock): Record<string, unknown> {
     orphan: auth.orphan,
     mfa_requirement: null,
     num_uses: auth.numUses,
-  }
-}
-
-/** Adds the rate limit headers to a reply, if those headers are enabled. */
-export function withLimit(reply: CoreReply, verdict: Verdict | undefined, headersEnabled: boolean): CoreReply {
-  if (!headersEnabled || verdict === undefined || verdict.kind === 'unlimited') return reply
-  const wait = String(verdict.waitSeconds)
-  return {
-    ...reply,
-    headers: [
-      ...(reply.headers ?? []),
-      'X-Ratelimit-Limit',
-      String(verdict.limit),
-      'X-Ratelimit-Remaining',
-      String(verdict.remaining),
-      'X-Ratelimit-Reset',
-      wait,
-      ...(verdict.kind === 'exceeded' ? ['Retry-After', wait] : []),
-    ],
   }
 }
 

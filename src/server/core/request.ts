@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../base/json/index.ts'
 import type { ByteStream } from '../logical/index.ts'
 
-export type CoreMethod = 'GET' | 'HEAD' | 'HELP' | 'LIST' | 'SCAN' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
+export type CoreMethod = 'GET' | 'HEAD' | 'LIST' | 'SCAN' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 
 export interface CoreRequest {
   readonly method: CoreMethod
@@ -18,10 +18,6 @@ export interface CoreRequest {
   /** `namespace` and `wrapTtl` are the raw header values, or empty if the header is absent. */
   readonly namespace: string
   readonly wrapTtl: string
-  /** True if the listener that received the request allows unauthenticated access to `sys/metrics`. */
-  readonly openMetrics?: boolean
-  /** Looks up any other header by its lowercase name, for the audit log. */
-  readonly header: (name: string) => string | undefined
   readonly remoteAddress: string
   readonly remotePort: number
 }
@@ -32,8 +28,6 @@ export interface CoreReply {
   readonly body: string | undefined
   /** A streamed response, sent instead of `body`. */
   readonly stream?: ByteStream
-  /** Default `application/json`. */
-  readonly contentType?: string
   /** Extra response headers, as a flat list: name, value, name, value. */
   readonly headers?: readonly string[]
 }

@@ -20,7 +20,6 @@ export async function createAuditedRoot({ audit, mounts, tokens, now }: Session)
     path: PATH,
     data: undefined,
     clientToken: '',
-    headers: [],
     caller: undefined,
     remoteAddress: '',
     remotePort: 0,

@@ -15,12 +15,18 @@ async function createWorld(storage = createMemoryStorage()) {
   const events: ServerEvent[] = []
   let waiting: (() => void)[] = []
   let isHeld = false
+  let sessions = 0
   let onArrival = (): void => undefined
   const core = createCore({
     storage,
     storageType: 'inmem',
     report: (event) => events.push(event),
     auditPlace: {
+      // Each session reads this once.
+      get keepOut() {
+        sessions += 1
+        return []
+      },
       stdout: () =>
         isHeld
           ? new Promise((resolve) => {
@@ -45,10 +51,10 @@ async function createWorld(storage = createMemoryStorage()) {
       wrapTtl: '',
       remoteAddress: '127.0.0.1',
       remotePort: 1,
-      header: () => undefined,
     })
   return {
     core,
+    sessions: () => sessions,
     send,
     unseal: () => core.unsealWithKey(Buffer.from(key)),
     kinds: () => events.map(({ kind }) => kind),
@@ -72,17 +78,15 @@ async function* pieces(chunks: readonly Buffer[]): AsyncGenerator<Buffer> {
 }
 
 describe('sealing and unsealing during other requests', () => {
-  it('concurrent unseal requests unseal only once', async () => {
-    const { core, unseal, kinds } = await createWorld()
+  it('concurrent unseal requests open only one session', async () => {
+    const { core, unseal, sessions } = await createWorld()
     await Promise.all([unseal(), unseal(), unseal()])
-    expect(kinds().filter((kind) => kind === 'unsealed')).toHaveLength(1)
-    expect(core.sealed).toBe(false)
+    expect([sessions(), core.sealed]).toEqual([1, false])
   })
 
   it.each([
     ['sys/mounts/late', { type: 'kv' }],
     ['auth/token/create', {}],
-    ['sys/rotate', {}],
   ])('an in-flight write to %s fails as sealed, not as an internal error', async (path, body) => {
     const { core, send, unseal, kinds, holdEntries, letThrough } = await createWorld()
     await unseal()
@@ -119,7 +123,7 @@ describe('sealing and unsealing during other requests', () => {
       requests.push(
         send('POST', `kv/data/${n}`, { data: { n: String(n) } }),
         send('GET', `kv/data/${n}`),
-        send('GET', 'sys/metrics'),
+        send('GET', 'sys/mounts'),
         send('GET', 'sys/seal-status'),
       )
       await new Promise((resolve) => setImmediate(resolve))

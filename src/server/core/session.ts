@@ -13,38 +13,17 @@ import type { Barrier } from '../barrier/index.ts'
 import { createCubbyhole } from '../engines/cubbyhole/index.ts'
 import { createKv1, UnversionedSecrets } from '../engines/kv1/index.ts'
 import { createKv2 } from '../engines/kv2/index.ts'
-import {
-  type AuditedHeaders,
-  type ConfigPort,
-  type CorsConfig,
-  createSystem,
-  INHERIT,
-  type LoggersPort,
-  type SnapshotsPort,
-} from '../engines/system/index.ts'
+import { createSystem, INHERIT, type SnapshotsPort } from '../engines/system/index.ts'
 import { Entities } from '../identity/index.ts'
 import type { Backend } from '../logical/index.ts'
-import { effectiveUserLockout, type UserLockoutConfig, type UserLockoutSettings } from '../logical/user-lockout.ts'
+import { effectiveUserLockout, type UserLockoutConfig } from '../logical/user-lockout.ts'
 import { PolicyStore } from '../policy/index.ts'
-import { RateLimits } from '../quota/index.ts'
-import {
-  createRekey,
-  createRootGeneration,
-  type Rekey,
-  type RootGeneration,
-  type Seal,
-  type ShareBackup,
-} from '../seal/index.ts'
 import { type Storage, keysInSlices, listInSlices } from '../storage/index.ts'
-import { base62, SERVICE_TOKEN_LENGTH, TokenStore, WrappingTokens } from '../token/index.ts'
-import type { JsonObject } from '../../base/json/index.ts'
-import type { Activity } from './activity.ts'
-import { type AuditDevices, type AuditEnvironment, createAuditDevices } from './audit-devices.ts'
+import { TokenStore, WrappingTokens } from '../token/index.ts'
+import { type AuditEnvironment, createAuditDevices } from './audit-devices.ts'
 import type { Report } from './events.ts'
-import { createFacts, type InstalledVersion, noteVersion } from './facts.ts'
 import { Occupancy } from './occupancy.ts'
-import { openSetting, type Setting } from './setting.ts'
-import { type EmbeddedServerInfo, createSystemHost, keysPort } from './system-host.ts'
+import { createSystemHost } from './system-host.ts'
 import { effectiveLeaseTtl, type LeaseTtl } from './lease-ttl.ts'
 import { type MountEntry, MountTable } from './mounts.ts'
 
@@ -58,15 +37,8 @@ export interface Session {
   readonly lockout: Lockout | undefined
   readonly report: Report
   readonly audit: AuditBroker
-  readonly auditDevices: AuditDevices
-  readonly rateLimits: RateLimits
-  readonly config: ConfigPort
   readonly now: () => number
   readonly occupancy: Occupancy
-  readonly rekey: Rekey
-  /** A PGP-encrypted backup of the key shares, made during the last rekey. */
-  readonly shareBackup: Setting<ShareBackup | null>
-  readonly rootGeneration: RootGeneration
   /** Effective lease TTLs of a mount, in seconds. */
   leaseTtl(mount: MountEntry): LeaseTtl
   /** Returns the current effective lockout settings of an auth mount. */
@@ -75,25 +47,14 @@ export interface Session {
 
 export interface SessionOptions {
   readonly barrier: Barrier
-  readonly seal: Seal
   readonly now: () => number
-  /** A monotonic clock in milliseconds, for measuring durations. */
-  readonly elapsed: () => number
   readonly random: (bytes: number) => Buffer
   readonly auditFolders: readonly string[]
   /** Whether to temporarily lock out users after repeated failed logins. */
   readonly userLockout: boolean
-  readonly userLockoutSettings: UserLockoutSettings
+  readonly appRoleLockout: boolean
   readonly auditPlace: AuditEnvironment
   readonly report: Report
-  /** The system-wide lease TTLs. */
-  readonly leaseTtl: LeaseTtl
-  readonly activity: Activity
-  /** The startup configuration, for `sys/config/state/sanitized`. */
-  readonly configState: JsonObject
-  readonly about: EmbeddedServerInfo
-  /** Controls the log levels of the program that embeds this server. Omitted if that program has no log. */
-  readonly loggers?: LoggersPort | undefined
   /** Seals the server that this session belongs to. */
   readonly sealServer: () => Promise<void>
   readonly snapshots: SnapshotsPort
@@ -101,7 +62,7 @@ export interface SessionOptions {
 
 /** @throws {AuditWriteError} if audit devices are enabled but none can be opened. The server then stays sealed. */
 export async function openSession(options: SessionOptions): Promise<Session> {
-  const { barrier, now, elapsed, random, report } = options
+  const { barrier, now, random, report } = options
   const policies = new PolicyStore({ storage: barrier.view('sys/policy/'), now })
   await policies.ensureDefault()
   const tokenStorage = barrier.view('sys/token/')
@@ -121,42 +82,15 @@ export async function openSession(options: SessionOptions): Promise<Session> {
     },
     random,
     uuid: randomUUID,
-    report,
   })
-  /**
-   * Returns a mount's effective lease TTLs. Use `currentTtl` instead if the mount may have been tuned since `entry` was
-   * read.
-   */
-  const leaseTtl = (entry: MountEntry): LeaseTtl => leaseTtlOf(entry, options.leaseTtl)
-  const currentTtl = (entry: MountEntry): LeaseTtl =>
-    leaseTtl(mounts.current(entry.uuid) ?? mounts.get(entry.path)?.entry ?? entry)
-  const audit = new AuditBroker(report, now, elapsed)
+  /** The mount may have been tuned since `entry` was read. */
+  const currentTtl = (entry: MountEntry): LeaseTtl => leaseTtlOf(mounts.get(entry.path)?.entry ?? entry)
+  const audit = new AuditBroker(report, now)
   const { auditFolders: folders, auditPlace: place } = options
-  const devices = createAuditDevices({ storage: core, broker: audit, folders, place, random, now, report })
+  const devices = createAuditDevices({ storage: core, broker: audit, folders, place, random, report })
 
-  const occupancy = new Occupancy(() => {
-    audit.close()
-    devices.close()
-  })
-  const shareBackup = openSetting<ShareBackup | null>(core, 'share-backup', null)
-  const rekey = createRekey({
-    seal: options.seal,
-    random,
-    keepBackup: (backup) => shareBackup.change(() => backup),
-  })
-  const rootGeneration = createRootGeneration({
-    seal: options.seal,
-    random,
-    otpLength: SERVICE_TOKEN_LENGTH,
-    newOtp: () => base62(SERVICE_TOKEN_LENGTH, random),
-    createRoot: async () => (await tokens.createRoot()).token,
-  })
+  const occupancy = new Occupancy(() => audit.close())
   const lockout = options.userLockout ? new Lockout() : undefined
-  const rateLimits = new RateLimits(barrier.view('sys/quotas/'))
-  const config: ConfigPort = {
-    cors: openSetting<CorsConfig | null>(core, 'cors', null),
-    auditedHeaders: openSetting<AuditedHeaders>(core, 'audited-headers', {}),
-  }
   const session: Session = {
     mounts,
     policies,
@@ -166,55 +100,27 @@ export async function openSession(options: SessionOptions): Promise<Session> {
     lockout,
     report,
     audit,
-    auditDevices: devices,
-    rateLimits,
-    config,
     now,
     occupancy,
-    rekey,
-    shareBackup,
-    rootGeneration,
-    leaseTtl,
-    userLockout: ({ type, config: tuned }) =>
-      effectiveUserLockout(type, tuned.userLockout, options.userLockoutSettings),
+    leaseTtl: leaseTtlOf,
+    userLockout: ({ type, config }) => ({
+      ...effectiveUserLockout(config.userLockout),
+      ...(type === 'approle' && !options.appRoleLockout && { disabled: true }),
+    }),
   }
-  const versions = openSetting<readonly InstalledVersion[]>(core, 'versions', [])
-  await noteVersion(versions, now())
-  const facts = createFacts({
-    activity: options.activity,
-    tokens,
-    entities,
-    mounts,
-    auditStatus: () => audit.status(),
-    auditTimes: () => audit.times(),
-    elapsed,
-    versions,
-    config: options.configState,
-    now,
-  })
-  const host = createSystemHost(session, devices, keysPort(barrier), {
-    seal: options.sealServer,
-    snapshots: options.snapshots,
-    random,
-    leaseTtl: options.leaseTtl,
-    facts,
-    about: options.about,
-    loggers: options.loggers,
-  })
+  const host = createSystemHost(session, devices, { seal: options.sealServer, snapshots: options.snapshots })
   mounts.addFixed(
     fixedEntry('sys/', 'system', 'system', 'system endpoints used for control, policy and debugging'),
-    createSystem(host, policies, barrier.view('sys/password-policy/')),
+    createSystem(host, policies),
   )
   const token = fixedEntry('auth/token/', 'auth', 'token', 'token based credentials')
   mounts.addFixed(
     token,
     createTokenBackend({
       tokens,
-      storage: barrier.view('sys/token-role/'),
       policies,
       now,
       leaseTtl: () => currentTtl(token),
-      entityOf: (alias) => entities.of({ accessor: token.accessor, alias }),
     }),
   )
   mounts.addFixed(
@@ -231,11 +137,11 @@ export async function openSession(options: SessionOptions): Promise<Session> {
   return session
 }
 
-function leaseTtlOf({ config }: MountEntry, system: LeaseTtl): LeaseTtl {
-  return effectiveLeaseTtl({ default: config.defaultLeaseTtl, max: config.maxLeaseTtl }, system)
+function leaseTtlOf({ config }: MountEntry): LeaseTtl {
+  return effectiveLeaseTtl({ default: config.defaultLeaseTtl, max: config.maxLeaseTtl })
 }
 
-interface BackendDependencies extends Omit<SessionOptions, 'leaseTtl'> {
+interface BackendDependencies extends SessionOptions {
   readonly tokens: TokenStore
   /** Returns the mount's effective lease TTLs, in seconds. */
   readonly leaseTtl: () => LeaseTtl

@@ -5,8 +5,7 @@
 import type { JsonObject } from '../../base/json/index.ts'
 import { boolField, intField, stringField, stringListField } from '../logical/fields.ts'
 import { invalidRequest, LogicalError } from '../logical/index.ts'
-import { encryptShares, type PgpRecipient, readPgpKeys, type SealStatus } from '../seal/index.ts'
-import type { InitializeOptions } from './core.ts'
+import type { SealStatus } from '../seal/index.ts'
 import { rawReply } from './reply.ts'
 import type { CoreReply, CoreRequest } from './request.ts'
 import { VAULT_VERSION } from './vault-version.ts'
@@ -16,7 +15,6 @@ export interface StatusHost {
   initialize(options: {
     readonly shares: number
     readonly threshold: number
-    readonly beforeCommit?: InitializeOptions['beforeCommit']
   }): Promise<{ readonly keys: readonly Buffer[]; readonly rootToken: string }>
   submitKey(text: string): Promise<SealStatus>
   resetUnseal(): SealStatus
@@ -94,66 +92,21 @@ function healthCodes(query: JsonObject): typeof HEALTH_CODES | undefined {
 
 async function init({ body = {} }: CoreRequest, host: StatusHost): Promise<CoreReply> {
   if (host.status().initialized) throw invalidRequest('Vault is already initialized')
-  const shares = intField(body, 'secret_shares') ?? 0
   refuseRecovery(body)
-  const recipients = await recipientsOf(body, shares, host)
-  const threshold = intField(body, 'secret_threshold') ?? 0
-  let encrypted: Encrypted = { keys: undefined, rootToken: undefined }
-  const made = await host.initialize({
-    shares,
-    threshold,
-    // Encrypt the key shares and the root token before anything is stored. If encryption failed afterwards, no one
-    // would receive the shares, and the new store could never be unsealed.
-    beforeCommit: async (keys, _, rootToken) => {
-      encrypted = await encryptFor(recipients, keys, rootToken)
-    },
+  // Ignoring these would return in plaintext what the client wants encrypted.
+  if ((stringListField(body, 'pgp_keys') ?? []).length > 0 || (stringField(body, 'root_token_pgp_key') ?? '') !== '')
+    throw invalidRequest('this server does not encrypt keys with PGP')
+  const { keys, rootToken } = await host.initialize({
+    shares: intField(body, 'secret_shares') ?? 0,
+    threshold: intField(body, 'secret_threshold') ?? 0,
   })
-  const keys = encrypted.keys ?? made.keys
   const reply = rawReply(200, {
     keys: keys.map((key) => key.toString('hex')),
     keys_base64: keys.map((key) => key.toString('base64')),
-    root_token: encrypted.rootToken ?? made.rootToken,
+    root_token: rootToken,
   })
-  for (const key of made.keys) key.fill(0)
+  for (const key of keys) key.fill(0)
   return reply
-}
-
-/** The PGP recipients of the key shares and the root token. An empty list means no encryption. */
-interface Recipients {
-  readonly ofShares: readonly PgpRecipient[]
-  readonly ofRootToken: readonly PgpRecipient[]
-}
-
-/** The PGP-encrypted key shares and root token. Each is `undefined` if encryption was not requested for it. */
-interface Encrypted {
-  readonly keys: readonly Buffer[] | undefined
-  readonly rootToken: string | undefined
-}
-
-/** @throws {LogicalError} 400 with Vault's messages */
-async function recipientsOf(body: JsonObject, shares: number, { now }: StatusHost): Promise<Recipients> {
-  const keys = stringListField(body, 'pgp_keys') ?? []
-  if (keys.length > 0 && keys.length !== shares) {
-    const mismatch = 'count mismatch between number of provided PGP keys and number of shares'
-    throw invalidRequest(`invalid seal configuration: ${mismatch}`)
-  }
-  const rootKey = stringField(body, 'root_token_pgp_key') ?? ''
-  return {
-    ofShares: await readPgpKeys(keys, { now, prefix: 'invalid seal configuration: ' }),
-    ofRootToken: await readPgpKeys(rootKey === '' ? [] : [rootKey], { now }),
-  }
-}
-
-async function encryptFor(
-  { ofShares, ofRootToken }: Recipients,
-  keys: readonly Buffer[],
-  rootToken: string,
-): Promise<Encrypted> {
-  const token = await ofRootToken[0]?.encrypt(Buffer.from(rootToken))
-  return {
-    keys: ofShares.length === 0 ? undefined : await encryptShares(keys, ofShares),
-    rootToken: token?.toString('base64'),
-  }
 }
 
 /**

@@ -11,20 +11,7 @@ export function findMount(exchange: Exchange, session: Session): void {
   if (found === undefined) return
   exchange.mounted = found.mounted
   exchange.rest = found.rest
-  // A help request always needs a token, even on an unauthenticated path, because help reveals which paths exist
-  // (security statement S50).
-  const { operation, path, request } = exchange
-  const openHere = path === 'sys/metrics' && request.openMetrics === true && operation === 'read'
-  exchange.open = operation !== 'help' && (openHere || found.mounted.backend.isUnauthenticated(found.rest))
-}
-
-/** Applies rate limits. Runs before authentication, so that token guessing is limited too. */
-export function limitRate(exchange: Exchange, session: Session): void {
-  exchange.limit = session.rateLimits.take(exchange.path, exchange.request.remoteAddress, exchange.time)
-  if (exchange.limit.kind === 'exceeded') {
-    const path = JSON.stringify(exchange.path)
-    throw new LogicalError('too-many-requests', `request path ${path}: rate limit quota exceeded`, 'bare')
-  }
+  exchange.open = found.mounted.backend.isUnauthenticated(found.rest)
 }
 
 /**
@@ -80,8 +67,7 @@ export function authorize(exchange: Exchange, session: Session): void {
   })
   if (!decision.allowed) throw permissionDenied()
   const { operation } = exchange
-  if (operation !== 'help' && !decision.sudo && mounted?.backend.needsSudo(exchange.rest) === true)
-    throw permissionDenied()
+  if (!decision.sudo && mounted?.backend.needsSudo(exchange.rest) === true) throw permissionDenied()
   if (decision.paginationLimit > 0 && (operation === 'list' || operation === 'scan')) {
     const bounded = boundedPageFields(exchange.data, decision.paginationLimit)
     if (bounded === undefined) throw permissionDenied()

@@ -32,7 +32,7 @@ function open(storage: PhysicalStorage): Core {
 }
 
 async function ask(core: Core, method: CoreMethod, path: string, body?: Record<string, never>): Promise<CoreReply> {
-  const nothing = { query: undefined, contentType: '', namespace: '', wrapTtl: '', header: () => undefined }
+  const nothing = { query: undefined, contentType: '', namespace: '', wrapTtl: '' }
   return core.handle({ ...nothing, method, path, body, token, remoteAddress: '127.0.0.1', remotePort: 1 })
 }
 

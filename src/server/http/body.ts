@@ -6,54 +6,38 @@ import { JsonLimitError, type JsonObject, JsonSyntaxError, parseJson } from '../
 export type Body =
   | { readonly kind: 'object'; readonly data: JsonObject }
   | { readonly kind: 'none' }
-  | { readonly kind: 'refused'; readonly status: 400 | 413 | 429; readonly text: string }
+  | { readonly kind: 'refused'; readonly status: 400 | 413; readonly text: string }
 
 const TOO_LARGE: Body = { kind: 'refused', status: 413, text: 'http: request body too large' }
-
-const OVER_BUDGET: Body = {
-  kind: 'refused',
-  status: 429,
-  text: 'too many concurrent request bodies on this connection',
-}
-
-/** How many more bytes of incoming request bodies a connection may buffer. */
-export interface BodyBudget {
-  left: number
-}
 
 /**
  * Reads a request body and resolves with its bytes. `declared` is the Content-Length header.
  *
- * Resolves early with `too-large` if the body exceeds `maxBytes`, or with `crowded` if the connection runs out of
- * buffer space (`budget`). Rejects if the client disconnects.
+ * Resolves early with `too-large` if the body exceeds `maxBytes`. Rejects if the client disconnects.
  */
 export function readBody(
   body: Readable,
   declared: string | undefined,
   maxBytes: number,
-  budget?: BodyBudget,
-): Promise<Buffer | 'too-large' | 'crowded'> {
+): Promise<Buffer | 'too-large'> {
   if (Number(declared ?? '0') > maxBytes) return Promise.resolve('too-large')
   return new Promise((resolve, reject) => {
     let chunks: Buffer[] = []
     let size = 0
     const stop = (): void => {
-      if (budget !== undefined) budget.left += size
       size = 0
       chunks = []
       body.off('data', onData)
     }
     const onData = (chunk: Buffer): void => {
       size += chunk.length
-      if (budget !== undefined) budget.left -= chunk.length
-      const reason = size > maxBytes ? 'too-large' : budget !== undefined && budget.left < 0 ? 'crowded' : undefined
-      if (reason === undefined) {
+      if (size <= maxBytes) {
         chunks.push(chunk)
         return
       }
       body.pause()
       stop()
-      resolve(reason)
+      resolve('too-large')
     }
     const gone = (): void => {
       stop()
@@ -82,9 +66,8 @@ export class ClientGone extends Error {
  * Decodes a request body. The body is decoded as a form if it has a form Content-Type and does not look like JSON.
  * Every other body is decoded as JSON, regardless of its Content-Type. An empty body yields no data.
  */
-export function decodeBody(bytes: Buffer | 'too-large' | 'crowded', contentType: string): Body {
+export function decodeBody(bytes: Buffer | 'too-large', contentType: string): Body {
   if (bytes === 'too-large') return TOO_LARGE
-  if (bytes === 'crowded') return OVER_BUDGET
   if (bytes.length === 0) return { kind: 'none' }
   if (!isUtf8(bytes)) return { kind: 'refused', status: 400, text: 'error parsing JSON' }
   const text = bytes.toString('utf8')

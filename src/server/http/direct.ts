@@ -5,6 +5,7 @@
  */
 import type { Core, CoreReply } from '../core/index.ts'
 import { decodeBody } from './body.ts'
+import { DEFAULT_LIMITS } from './open.ts'
 import { readHead, refusal } from './request.ts'
 
 export interface DirectRequest {
@@ -21,15 +22,10 @@ export interface DirectAnswer {
   readonly text: string
 }
 
-export interface DirectOptions {
-  readonly maxBodyBytes: number
-  readonly onInternalError: (error: unknown) => void
-}
-
 /** Returns a function that handles in-process requests. The function never rejects. */
 export function createDirectHandler(
   core: Core,
-  { maxBodyBytes, onInternalError }: DirectOptions,
+  onInternalError: (error: unknown) => void,
 ): (request: DirectRequest) => Promise<DirectAnswer> {
   const answer = async ({ method, path, headers, body }: DirectRequest): Promise<DirectAnswer> => {
     const head = readHead({ method, url: path, headers, ...SELF })
@@ -37,7 +33,7 @@ export function createDirectHandler(
     const { request, body: kind } = head
     if (kind !== 'document' || body === undefined) return toDirectResponse(await core.handle(request))
     const bytes = Buffer.from(body)
-    const decoded = decodeBody(bytes.length > maxBodyBytes ? 'too-large' : bytes, request.contentType)
+    const decoded = decodeBody(bytes.length > DEFAULT_LIMITS.maxBodyBytes ? 'too-large' : bytes, request.contentType)
     if (decoded.kind === 'refused') return toDirectResponse(refusal(decoded.status, decoded.text))
     return toDirectResponse(await core.handle(decoded.kind === 'none' ? request : { ...request, body: decoded.data }))
   }
@@ -54,7 +50,7 @@ export function createDirectHandler(
 export const INTERNAL_ERROR = '{"errors":["internal error"]}\n'
 
 /** The remote address that the audit log shows for in-process requests. Port 0 means that no socket was used. */
-const SELF = { remoteAddress: '127.0.0.1', remotePort: 0, openMetrics: false } as const
+const SELF = { remoteAddress: '127.0.0.1', remotePort: 0 } as const
 
 function toDirectResponse(reply: CoreReply): DirectAnswer {
   // In-process requests do not support streamed responses, so return an error instead. The stream needs no cleanup,

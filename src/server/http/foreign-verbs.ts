@@ -1,5 +1,5 @@
 /**
- * Support for LIST, SCAN and HELP: "foreign verbs" that Vault and OpenBao clients send but Node's HTTP parser rejects
+ * Support for LIST and SCAN: "foreign verbs" that Vault and OpenBao clients send but Node's HTTP parser rejects
  * (nodejs/node#33699).
  *
  * Only connections that send one of these verbs are affected. Node reports where its parser stopped. This file then
@@ -20,7 +20,7 @@ import type { IncomingMessage, Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 
-export type ForeignVerb = 'LIST' | 'SCAN' | 'HELP'
+export type ForeignVerb = 'LIST' | 'SCAN'
 
 interface VerbSubstitution {
   readonly verb: ForeignVerb
@@ -29,7 +29,7 @@ interface VerbSubstitution {
   readonly standIn: Buffer
   /**
    * How many letters of the verb Node's parser accepts before it fails. For example, it accepts the "LI" of LIST
-   * because it knows LINK. Likewise, SCAN starts like SEARCH, and HELP like HEAD.
+   * because it knows LINK. Likewise, SCAN starts like SEARCH.
    */
   readonly taken: number
 }
@@ -43,7 +43,6 @@ const verbSubstitution = (verb: ForeignVerb, standIn: string, taken: number): Ve
 const VERB_SUBSTITUTIONS: readonly VerbSubstitution[] = [
   verbSubstitution('LIST', 'SEARCH', 2),
   verbSubstitution('SCAN', 'SOURCE', 1),
-  verbSubstitution('HELP', 'REPORT', 2),
 ]
 
 interface ParseError extends Error {
@@ -107,7 +106,7 @@ class TakenConnection extends Duplex {
   }
 
   /**
-   * Returns the method (LIST, SCAN or HELP) that the client sent in this connection's first request. Later calls return
+   * Returns the method (LIST or SCAN) that the client sent in this connection's first request. Later calls return
    * `undefined`.
    */
   takeVerb(): ForeignVerb | undefined {
@@ -153,7 +152,7 @@ class TakenConnection extends Duplex {
 }
 
 /**
- * Returns LIST, SCAN or HELP if that is the method that the client actually sent. Call this function once per request,
+ * Returns LIST or SCAN if that is the method that the client actually sent. Call this function once per request,
  * when the request arrives.
  */
 export function takeForeignVerb(socket: object): ForeignVerb | undefined {
@@ -161,7 +160,7 @@ export function takeForeignVerb(socket: object): ForeignVerb | undefined {
 }
 
 /**
- * Makes the server accept the methods LIST, SCAN and HELP. For any other input that Node cannot parse, `refuse` sends a
+ * Makes the server accept the methods LIST and SCAN. For any other input that Node cannot parse, `refuse` sends a
  * response and closes the connection. `event` is the server event that announces a new HTTP connection
  * (`secureConnection` for TLS).
  */
@@ -238,7 +237,7 @@ export function acceptForeignVerbs(
 const NOOP = (): void => undefined
 
 /**
- * Checks whether the rejected request line starts with LIST, SCAN or HELP. If so, returns that verb and all data
+ * Checks whether the rejected request line starts with LIST or SCAN. If so, returns that verb and all data
  * received from the start of the line onward. In the returned data, the verb is replaced with one that Node accepts.
  */
 function foreignRequest({ rawPacket, bytesParsed }: ParseError): { verb: ForeignVerb; first: Buffer } | undefined {

@@ -1,6 +1,4 @@
 export { createDirectHandler, type DirectAnswer, type DirectRequest } from './direct.ts'
 export type { Fault, FaultSource } from './fault.ts'
-export type { ForwardedFor } from './forwarded.ts'
-export { MAX_BODY_BYTES } from './answer.ts'
-export { ListenError, type Listener, type TcpListener, type TlsSettings, type UnixListener } from './listener.ts'
-export { type HttpLayer, listen, type TlsRenewal } from './server.ts'
+export { type ContainerListener, type HttpLimits } from './open.ts'
+export { type HttpLayer, listen } from './server.ts'

@@ -1,6 +1,6 @@
 /** Converts the request line and headers into a `CoreRequest`, or into an immediate error response. */
 import type { IncomingHttpHeaders } from 'node:http'
-import { type CoreMethod, type CoreReply, type CoreRequest, type Flaw, takesUpload } from '../core/index.ts'
+import { type CoreMethod, type CoreReply, type CoreRequest, takesUpload } from '../core/index.ts'
 import { LogicalError } from '../logical/index.ts'
 import { canonicalPath } from './path.ts'
 import { parseQuery } from './query.ts'
@@ -8,7 +8,7 @@ import { parseQuery } from './query.ts'
 /** The request line and headers as received, from any transport. */
 export interface Head {
   /**
-   * The HTTP method that the client sent. This includes LIST, SCAN and HELP, which `foreign-verbs.ts` hides from Node's
+   * The HTTP method that the client sent. This includes LIST and SCAN, which `foreign-verbs.ts` hides from Node's
    * parser.
    */
   readonly method: string
@@ -17,7 +17,6 @@ export interface Head {
   readonly headers: IncomingHttpHeaders
   readonly remoteAddress: string
   readonly remotePort: number
-  readonly openMetrics: boolean
 }
 
 /** The kind of body to read after the headers. */
@@ -25,8 +24,7 @@ export type BodyKind = 'none' | 'document' | 'upload'
 
 export type ReadHead =
   | { readonly kind: 'request'; readonly request: CoreRequest; readonly body: BodyKind }
-  /** `flaw` is `undefined` if the request is well-formed but its path is outside the API. */
-  | { readonly kind: 'refused'; readonly reply: CoreReply; readonly flaw: Flaw | undefined }
+  | { readonly kind: 'refused'; readonly reply: CoreReply }
 
 const METHODS: ReadonlyMap<string, CoreMethod> = new Map([
   ['GET', 'GET'],
@@ -37,7 +35,6 @@ const METHODS: ReadonlyMap<string, CoreMethod> = new Map([
   ['DELETE', 'DELETE'],
   ['LIST', 'LIST'],
   ['SCAN', 'SCAN'],
-  ['HELP', 'HELP'],
 ])
 const WITH_BODY: ReadonlySet<CoreMethod> = new Set<CoreMethod>(['POST', 'PUT', 'PATCH'])
 const MAX_TOKEN_LENGTH = 32 * 1024
@@ -46,15 +43,15 @@ export const NO_ERRORS = '{"errors":[]}\n'
 
 export function readHead(head: Head): ReadHead {
   const method = METHODS.get(head.method)
-  if (method === undefined) return refused(405, undefined, 'method')
+  if (method === undefined) return refused(405, undefined)
   const { url, headers, remoteAddress, remotePort } = head
   const mark = url.indexOf('?')
   const path = canonicalPath(mark === -1 ? url : url.slice(0, mark))
-  if (path.kind === 'refused') return refused(path.status, path.text, path.status === 404 ? undefined : 'path')
+  if (path.kind === 'refused') return refused(path.status, path.text)
   const token = tokenOf(headers)
-  if (token === undefined) return refused(400, 'the token header is too long or contains control characters', 'token')
+  if (token === undefined) return refused(400, 'the token header is too long or contains control characters')
   const query = mark === -1 ? undefined : parseQuery(url.slice(mark + 1))
-  if (query?.kind === 'refused') return refused(400, undefined, 'query')
+  if (query?.kind === 'refused') return refused(400, undefined)
   const request: CoreRequest = {
     method: method === 'GET' ? (query?.verb ?? method) : method,
     path: path.path,
@@ -64,10 +61,8 @@ export function readHead(head: Head): ReadHead {
     token,
     namespace: headerOf(headers, 'x-vault-namespace'),
     wrapTtl: headerOf(headers, 'x-vault-wrap-ttl'),
-    header: (name) => (Object.hasOwn(headers, name) ? headerOf(headers, name) : undefined),
     remoteAddress,
     remotePort,
-    openMetrics: head.openMetrics,
   }
   return { kind: 'request', request, body: bodyKindOf(method, path.path) }
 }
@@ -86,8 +81,8 @@ export function refusalFor(error: unknown): CoreReply | undefined {
   return error instanceof LogicalError ? refusal(error.status, error.clientText) : undefined
 }
 
-function refused(status: number, text: string | undefined, flaw: Flaw | undefined): ReadHead {
-  return { kind: 'refused', flaw, reply: refusal(status, text) }
+function refused(status: number, text: string | undefined): ReadHead {
+  return { kind: 'refused', reply: refusal(status, text) }
 }
 
 /**

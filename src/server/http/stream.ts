@@ -7,7 +7,7 @@
 import type { Writable } from 'node:stream'
 import type { ByteStream } from '../logical/index.ts'
 
-/** The writable response, for either HTTP version. */
+/** The writable response. */
 export interface Sink extends Writable {
   readonly headersSent: boolean
   setTimeout(ms: number, then?: () => void): unknown

@@ -61,10 +61,6 @@ export class Entities {
     this.#options = options
   }
 
-  count(): number {
-    return this.#options.storage.count('entity/')
-  }
-
   /** Returns the entity ID for a login name, creating the entity on the first login. */
   of(name: LoginName): string | Promise<string> {
     const key = aliasKey(name)

@@ -1,4 +1,3 @@
-export { type Description, type Field, type Fields, type FieldType, PAGE_FIELDS } from './declared-fields.ts'
 export {
   badWrappingToken,
   internalError,
@@ -22,10 +21,7 @@ export type {
   LogicalRequest,
   LogicalResponse,
   Operation,
-  PathShape,
   TokenEntry,
   WrapInfo,
 } from './logical.ts'
-export { declaredNames, parameterWarnings, appendWarnings } from './parameter-warnings.ts'
-export { pathTemplates } from './path-templates.ts'
 export { isKeyPath, NAME, type PathParameters, type Route, router } from './routes.ts'

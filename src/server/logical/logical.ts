@@ -7,7 +7,6 @@
  * mount.
  */
 import type { JsonObject, JsonValue } from '../../base/json/json.ts'
-import type { Description } from './declared-fields.ts'
 
 /**
  * The requested operation, in Vault's terms. A write is `create` if the backend's `exists` method returns false, and
@@ -48,7 +47,7 @@ export interface TokenEntry {
   readonly boundCidrs: readonly string[]
   readonly entityId: string
   readonly noDefaultPolicy: boolean
-  /** The token role that the token was created with, if any. */
+  /** The token role that a stored token was created with. Empty for new tokens, because this server has no token roles. */
   readonly role: string
 }
 
@@ -160,8 +159,6 @@ export type LogicalResponse =
       readonly leaseDuration?: number | 'default'
       readonly warnings?: readonly string[]
     }
-  /** 200 with just the data, for endpoints where Vault omits the response envelope. */
-  | { readonly kind: 'document'; readonly data: JsonObject; readonly warnings?: never }
   /** 404 with a full response envelope, used for a deleted KV version. */
   | { readonly kind: 'gone'; readonly data: JsonObject | null; readonly warnings?: readonly string[] }
   /**
@@ -183,8 +180,6 @@ export type LogicalResponse =
       readonly kind: 'raw'
       readonly status: number
       readonly body: string
-      /** Default `application/json`. */
-      readonly contentType?: string
       readonly warnings?: readonly string[]
     }
   /** 200 with a binary body, which is not written to the audit log. */
@@ -208,8 +203,6 @@ export interface LoginName {
 export interface Backend {
   /** `kv`, `approle`, `token`, `system`, ... */
   readonly type: string
-  /** One or two sentences that describe the backend in its help. */
-  readonly about?: string
   /** Returns true if the path (relative to the mount) needs no token. */
   isUnauthenticated(path: string): boolean
   /** Returns true if the path (relative to the mount) also requires `sudo`. */
@@ -228,7 +221,7 @@ export interface Backend {
    * Handles a request.
    * @throws {LogicalError} for any error that a client can cause. Any other error is a bug and becomes a generic 500.
    */
-  readonly handle: Handle
+  readonly handle: (request: LogicalRequest) => LogicalResponse | Promise<LogicalResponse>
   /**
    * Prepares this engine to be replaced by another version, as in an upgrade from KV version 1 to 2. The engine rejects
    * all later requests. Resolves once all pending writes are stored.
@@ -237,18 +230,6 @@ export interface Backend {
   retire?(): Promise<void>
   /** Resolves once all data stored by an earlier version of the engine has been migrated. */
   takeOver?(): Promise<void>
-}
-
-export interface Handle {
-  (request: LogicalRequest): LogicalResponse | Promise<LogicalResponse>
-  /** The handler's routes. If omitted, the backend has no path help and is left out of the OpenAPI document. */
-  readonly routes?: readonly PathShape[]
-}
-
-export interface PathShape extends Description {
-  /** Matches the whole path, relative to the mount. */
-  readonly pattern: RegExp
-  readonly operations: Readonly<Partial<Record<Operation, unknown>>>
 }
 
 export type { JsonObject, JsonValue }

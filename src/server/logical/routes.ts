@@ -2,10 +2,8 @@
  * Routes a backend's requests through a table of patterns, operations and handlers. The first matching pattern wins. An
  * unsupported operation on a known path is 405, and an unknown path is 404.
  */
-import type { Description } from './declared-fields.ts'
 import { unsupportedOperation, unsupportedPath } from './errors.ts'
-import type { Handle, LogicalRequest, LogicalResponse, Operation } from './logical.ts'
-import { declaredNames, parameterWarnings, appendWarnings } from './parameter-warnings.ts'
+import type { Backend, LogicalRequest, LogicalResponse, Operation } from './logical.ts'
 
 /** The named groups of the route pattern. As in Vault, they override body fields with the same name. */
 export type PathParameters = Readonly<Record<string, string>>
@@ -15,7 +13,7 @@ export type Handler = (
   parameters: PathParameters,
 ) => LogicalResponse | Promise<LogicalResponse>
 
-export interface Route extends Description {
+export interface Route {
   /** Anchored at both ends by the router. */
   readonly pattern: RegExp
   readonly operations: Readonly<Partial<Record<Operation, Handler>>>
@@ -29,24 +27,20 @@ export function isKeyPath(path: string): boolean {
   return path !== '' && !path.endsWith('/')
 }
 
-export function router(routes: readonly Route[]): Handle {
+export function router(routes: readonly Route[]): Backend['handle'] {
   const table = routes.map((route) => ({
     pattern: new RegExp(`^(?:${route.pattern.source})$`, route.pattern.flags),
     operations: new Map(Object.entries(route.operations)),
-    declared: declaredNames(route),
   }))
-  const handle = (request: LogicalRequest): LogicalResponse | Promise<LogicalResponse> => {
-    for (const { pattern, operations, declared } of table) {
+  return (request) => {
+    for (const { pattern, operations } of table) {
       const match = pattern.exec(request.path)
       if (match === null) continue
       const handler =
         operations.get(request.operation) ?? (request.operation === 'create' ? operations.get('update') : undefined)
       if (handler === undefined) throw unsupportedOperation()
-      const parameters = match.groups ?? {}
-      const warnings = declared === undefined ? [] : parameterWarnings(request, declared, parameters)
-      return appendWarnings(handler(request, parameters), warnings)
+      return handler(request, match.groups ?? {})
     }
     throw unsupportedPath()
   }
-  return Object.assign(handle, { routes })
 }

@@ -21,17 +21,15 @@ import type { JsonObject } from '../../base/json/json.ts'
 import type { Operation } from '../logical/logical.ts'
 import { type MergedRule, mergePolicies } from './merge.ts'
 import { checkParameterRules } from './parameters.ts'
-import { comparePrecedence, formatPattern, matchesSegments, reachesBelow, type SegmentsPattern } from './pattern.ts'
+import { comparePrecedence, matchesSegments, reachesBelow, type SegmentsPattern } from './pattern.ts'
 import { CAPABILITIES, type Capability, type ParameterRules, type Policy } from './policy.ts'
 import { PrefixTable } from './prefix-table.ts'
 import type { TemplateSubject } from './template.ts'
 
-export type AccessOperation = Operation | 'help'
-
 export interface AccessRequest {
   /** The canonical path, without a leading slash. A list path may end in `/`. */
   readonly path: string
-  readonly operation: AccessOperation
+  readonly operation: Operation
   /** Body fields, or the query of a read. */
   readonly data: JsonObject | undefined
   /** The X-Vault-Wrap-TTL header, in seconds. 0 is the same as no header. */
@@ -89,16 +87,6 @@ export interface Acl {
    * enough.
    */
   canSee(mount: string): boolean
-  /**
-   * Returns all rules for display, with paths in policy syntax and sorted capabilities. Both lists are empty for the
-   * root policy.
-   */
-  rules(): { readonly exact: readonly ShownRule[]; readonly patterns: readonly ShownRule[] }
-}
-
-export interface ShownRule {
-  readonly path: string
-  readonly capabilities: readonly string[]
 }
 
 /** Thrown when `root` is combined with other policies. A token that has `root` cannot have any other policy. */
@@ -129,7 +117,6 @@ function hasTemplates({ rules }: Policy): boolean {
 }
 
 const ROOT_DECISION: Decision = { allowed: true, sudo: true, grantedBy: ['root'], paginationLimit: 0 }
-const HELP_DECISION: Decision = { allowed: true, sudo: false, grantedBy: [], paginationLimit: 0 }
 const ROOT_CAPABILITIES: ReadonlySet<Capability | 'root'> = new Set(['root'])
 const NO_CAPABILITIES: ReadonlySet<Capability> = new Set(['deny'])
 
@@ -140,7 +127,6 @@ const ROOT_ACL: Acl = {
   authorize: () => ROOT_DECISION,
   capabilitiesOn: () => ROOT_CAPABILITIES,
   canSee: () => true,
-  rules: () => ({ exact: [], patterns: [] }),
 }
 
 const DENIED: Readonly<Record<DenyReason, Denied>> = {
@@ -153,7 +139,7 @@ const DENIED: Readonly<Record<DenyReason, Denied>> = {
 }
 
 /** Whether parameter rules apply to each operation. List, scan and delete requests have no data to check. */
-const CHECKS_PARAMETERS: Readonly<Record<Exclude<AccessOperation, 'help'>, boolean>> = {
+const CHECKS_PARAMETERS: Readonly<Record<Operation, boolean>> = {
   create: true,
   read: true,
   update: true,
@@ -173,7 +159,7 @@ interface CompiledRule {
   readonly capabilities: ReadonlySet<Capability>
   readonly grantsSomething: boolean
   /** The decision for each operation, before `conditions` are checked. */
-  readonly decisions: Readonly<Record<Exclude<AccessOperation, 'help'>, Decision>>
+  readonly decisions: Readonly<Record<Operation, Decision>>
   readonly conditions: Conditions | undefined
   /** The rule's position in precedence order. 0 is the caller's most specific rule. */
   readonly rank: number
@@ -212,7 +198,6 @@ class RuleAcl implements Acl {
 
   authorize(request: AccessRequest): Decision {
     const { path, operation } = request
-    if (operation === 'help') return HELP_DECISION
     const rule = this.#find(path, operation === 'list' || operation === 'scan')
     if (rule === undefined) return DENIED['no-matching-rule']
     const decision = rule.decisions[operation]
@@ -230,21 +215,6 @@ class RuleAcl implements Acl {
     for (const [path, rule] of this.#exact) if (rule.grantsSomething && path.startsWith(mount)) return true
     for (const [prefix, rule] of this.#prefixes) if (rule.grantsSomething && prefix.startsWith(mount)) return true
     return this.#segmentsReachBelow(mount)
-  }
-
-  rules(): ReturnType<Acl['rules']> {
-    const shown = (path: string, { capabilities }: CompiledRule): ShownRule => ({
-      path,
-      capabilities: [...capabilities].sort(),
-    })
-    return {
-      exact: Array.from(this.#exact, ([path, rule]) => shown(path, rule)),
-      patterns: [
-        // Vault shows prefix rules without the trailing `*`.
-        ...Array.from(this.#prefixes, ([prefix, rule]) => shown(prefix, rule)),
-        ...this.#segments.map(({ rule, pattern }) => shown(formatPattern(pattern), rule)),
-      ],
-    }
   }
 
   /**
@@ -288,7 +258,7 @@ function compileRule(merged: MergedRule, rank: number): CompiledRule {
   const { granted, paginationLimit } = merged
   const isDenied = granted.has('deny')
   const sudo = granted.has('sudo')
-  const decide = (operation: Exclude<AccessOperation, 'help'>): Decision => {
+  const decide = (operation: Operation): Decision => {
     if (isDenied) return DENIED['explicit-deny']
     const by = granted.get(operation)
     if (by === undefined) return DENIED['missing-capability']

@@ -4,7 +4,8 @@
  */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type AccessOperation, compileAcl } from './acl.ts'
+import type { Operation } from '../logical/logical.ts'
+import { compileAcl } from './acl.ts'
 import { parsePolicy } from './parse.ts'
 import { CAPABILITIES } from './policy.ts'
 import { OPERATIONS, patternText, requestPath, ruleText } from './rules.helper.ts'
@@ -71,8 +72,7 @@ function priority(a: string, b: string): number {
 }
 
 /** Returns whether the operation is allowed. The first matching rule decides, and no other rule is consulted. */
-function verdict(rules: readonly Rule[], path: string, operation: AccessOperation): boolean {
-  if (operation === 'help') return true
+function verdict(rules: readonly Rule[], path: string, operation: Operation): boolean {
   const lists = operation === 'list' || operation === 'scan'
   const bare = path.replace(/\/$/, '')
   const rule =

@@ -1,18 +1,10 @@
 /** Arbitrary policies and requests for the property tests. They use few distinct names, so that rules overlap. */
 import * as fc from 'fast-check'
-import type { AccessOperation } from './acl.ts'
+import type { Operation } from '../logical/logical.ts'
 import { parsePolicy } from './parse.ts'
 import { CAPABILITIES, type Policy } from './policy.ts'
 
-export const OPERATIONS: readonly Exclude<AccessOperation, 'help'>[] = [
-  'create',
-  'read',
-  'update',
-  'patch',
-  'delete',
-  'list',
-  'scan',
-]
+export const OPERATIONS: readonly Operation[] = ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan']
 
 const segment = fc.constantFrom('a', 'b', 'ab', '')
 const patternSegment = fc.constantFrom('a', 'b', 'ab', 'a+', '+a', '', '+', '+')

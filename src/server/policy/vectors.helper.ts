@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { AccessOperation } from './acl.ts'
+import type { Operation } from '../logical/logical.ts'
 
 interface Numbered {
   /** The number of the check. A check that needs several requests has several vectors with the same number. */
@@ -16,7 +16,7 @@ interface Given extends Numbered {
 }
 export interface AccessVector extends Given {
   readonly kind: 'access'
-  readonly operations: readonly AccessOperation[]
+  readonly operations: readonly Operation[]
   readonly path: string
   readonly data?: Readonly<Record<string, unknown>>
   /** The requested wrapping TTL, in seconds. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonObject, JsonValue } from '../../base/json/json.ts'
-import { type AccessOperation, type Acl, compileAcl, RootPolicyError } from './acl.ts'
+import type { Operation } from '../logical/logical.ts'
+import { type Acl, compileAcl, RootPolicyError } from './acl.ts'
 import { mergePolicies } from './merge.ts'
 import { parsePolicy } from './parse.ts'
 import { formatPattern } from './pattern.ts'
@@ -73,11 +74,7 @@ function aclOf(file: VectorFile, { given, subject }: AccessVector): Acl {
 }
 
 /** Returns the ACL's decision, including `sudo` and `grantedBy` only if the vector specifies them. */
-function decided(
-  { path, data, wrapTtl, needsSudo, ...asked }: AccessVector,
-  operation: AccessOperation,
-  acl: Acl,
-): unknown {
+function decided({ path, data, wrapTtl, needsSudo, ...asked }: AccessVector, operation: Operation, acl: Acl): unknown {
   const fields = data === undefined ? undefined : (plain(data) as JsonObject)
   const decision = acl.authorize({ path, operation, data: fields, wrapTtlSeconds: wrapTtl })
   const sudo = decision.allowed && decision.sudo

@@ -8,13 +8,11 @@
  *
  * Invariants:
  * - Initialisation is all or nothing. Its last write is `core/seal-config`.
- * - Changing the seal key also changes the root key, in one commit. Before that commit only the old shares unseal the
- *   store, and after it only the new ones do.
  * - Keys and shares are kept in Buffers and zeroed right after use. A share received over HTTP also existed as a
  *   string, which cannot be zeroed.
  * - Unseal progress is discarded on a wrong key, a reset, a successful unseal and sealing.
  *
- * `rekey.ts` controls who may change the seal key and how. Recovery keys and seals other than Shamir are not supported.
+ * Rekeying, recovery keys and seals other than Shamir are not supported.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { type Barrier, decryptSealed, encryptSealed } from '../barrier/index.ts'
@@ -47,9 +45,6 @@ export interface SealStatus {
   readonly storeId: string
 }
 
-/** The total number of shares, and how many are needed to reconstruct the key. */
-export type Split = Pick<SealConfig, 'shares' | 'threshold'>
-
 export interface Seal {
   status(): SealStatus
   /**
@@ -73,17 +68,6 @@ export interface Seal {
   unsealWithKey(key: Buffer): Promise<void>
   /** @throws {LogicalError} 400 if `key` is not this store's seal key */
   verifyKey(key: Buffer): void
-  /**
-   * Returns true if `key` is this store's seal key.
-   * @throws {LogicalError} 400 if the store is not initialised
-   */
-  isKey(key: Buffer): boolean
-  /**
-   * Makes `key` the new seal key and generates a new root key. This method does not keep a copy of `key`. The store
-   * must be unsealed.
-   * @throws {LogicalError} 400 with Vault's error messages
-   */
-  changeSealKey(key: Buffer, split: Split): Promise<void>
   /** Seals the barrier and discards the shares submitted so far. */
   sealNow(): void
   /**
@@ -122,16 +106,8 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
   let config: SealConfig | undefined
   const given = new Quorum()
   let nonce = ''
-  /**
-   * Settles when a running `changeSealKey` call has finished. Unsealing waits for this promise, so that it never uses
-   * the old root key.
-   */
-  let changing: Promise<unknown> = Promise.resolve()
 
-  /**
-   * Returns the seal configuration. Once the configuration exists it is cached, because from then on only
-   * `changeSealKey` changes it.
-   */
+  /** Returns the seal configuration, which is cached once it exists. */
   function findConfig(): SealConfig | undefined {
     if (config !== undefined) return config
     config = configIn(lower)
@@ -168,17 +144,10 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
   }
 
   /**
-   * Decrypts the root key with the seal key.
+   * Decrypts the root key with the seal key. The caller must zero the result.
    * @throws {LogicalError} if `key` is not this store's seal key
    */
   function openRootKey(key: Buffer | undefined): Buffer {
-    const rootKey = tryKey(key)
-    if (rootKey === undefined) throw wrongKey()
-    return rootKey
-  }
-
-  /** Returns the decrypted root key, which the caller must zero, or `undefined` if `key` is wrong. */
-  function tryKey(key: Buffer | undefined): Buffer | undefined {
     const { storeId } = requireConfig()
     const bytes = lower.get(ROOT_KEY_KEY)
     if (bytes === undefined)
@@ -186,11 +155,12 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
         'seal-corrupt',
         `the stored entry ${ROOT_KEY_KEY} is missing: restore the store from a backup`,
       )
-    return key?.length === KEY_BYTES ? decryptSealed(bytes, key, contextOf(storeId)) : undefined
+    const rootKey = key?.length === KEY_BYTES ? decryptSealed(bytes, key, contextOf(storeId)) : undefined
+    if (rootKey === undefined) throw wrongKey()
+    return rootKey
   }
 
   async function unsealWith(key: Buffer | undefined): Promise<void> {
-    await changing
     const rootKey = openRootKey(key)
     try {
       barrier.unseal(rootKey)
@@ -257,27 +227,6 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     unsealWithKey: unsealWith,
     verifyKey(key) {
       openRootKey(key).fill(0)
-    },
-    isKey(key) {
-      const rootKey = tryKey(key)
-      rootKey?.fill(0)
-      return rootKey !== undefined
-    },
-    async changeSealKey(key, { shares, threshold }) {
-      checkShares({ shares, threshold })
-      const next: SealConfig = { shares, threshold, storeId: requireConfig().storeId }
-      const rootKey = random(KEY_BYTES)
-      const change = barrier.changeRootKey(rootKey, [
-        rootKeyRecord(rootKey, key, next.storeId),
-        { kind: 'put', key: SEAL_CONFIG_KEY, value: encodeSealConfig(next) },
-      ])
-      changing = change.catch(() => undefined)
-      try {
-        await change
-        config = next
-      } finally {
-        rootKey.fill(0)
-      }
     },
     sealNow() {
       barrier.seal()

@@ -26,11 +26,6 @@ export class ExpiryIndex {
     if (expireTime !== null) this.#hours.add(hourOf(expireTime))
   }
 
-  /** Returns the total number of index entries. */
-  count(): number {
-    return this.#storage.count('expiry/')
-  }
-
   /**
    * Returns up to `limit` index entries whose tokens expire in or before the current second, oldest first. Some of
    * these tokens may still be valid for a fraction of a second.

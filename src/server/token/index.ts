@@ -4,7 +4,6 @@ export type { NewToken } from './new-token.ts'
 export {
   type OldNames,
   type OldNamesUsed,
-  oldNameFields,
   oldNamesUsed,
   showOldNames,
   underNewNames,
@@ -16,7 +15,6 @@ export {
   DEFAULT_TOKEN_SETTINGS,
   readTokenSettings,
   showTokenSettings,
-  TOKEN_FIELDS,
   type TokenSettings,
 } from './token-settings.ts'
 export { TokenLeases } from './leases.ts'

@@ -19,8 +19,6 @@ export interface NewToken {
   readonly boundCidrs: readonly string[]
   readonly entityId: string
   readonly noDefaultPolicy: boolean
-  /** The token role that the token is created with, if any. */
-  readonly role?: string
   /** A token value chosen by the caller. Default: a random value. */
   readonly text?: string
 }

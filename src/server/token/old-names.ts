@@ -4,9 +4,8 @@
  * Invariant: the new name takes precedence over the old one. If a setting was last written under its old name, it is
  * returned under both names.
  */
-import type { Fields } from '../logical/declared-fields.ts'
 import type { JsonObject } from '../logical/logical.ts'
-import { showTokenSettings, TOKEN_FIELDS, type TokenSettings } from './token-settings.ts'
+import { showTokenSettings, type TokenSettings } from './token-settings.ts'
 import { isGiven } from '../logical/fields.ts'
 
 /** Maps each old name to its new name: `{ policies: 'token_policies' }`. */
@@ -14,16 +13,6 @@ export type OldNames<Old extends string> = Readonly<Record<Old, `token_${string}
 
 /** Which settings were last written under their old name. */
 export type OldNamesUsed<Old extends string> = Readonly<Record<Old, boolean>>
-
-/** Returns field declarations for the old names. */
-export function oldNameFields(names: OldNames<string>): Fields {
-  return Object.fromEntries(
-    Object.entries(names).map(([old, name]) => [
-      old,
-      { type: TOKEN_FIELDS[name]?.type ?? 'string', about: `Deprecated alias of ${name}.`, deprecated: true },
-    ]),
-  )
-}
 
 /**
  * Returns the request's fields, with deprecated fields copied to their new names, such as `policies` to

@@ -91,11 +91,6 @@ export class TokenRecords {
     }
   }
 
-  /** Counts the stored tokens without reading them. */
-  count(): number {
-    return this.#storage.count('id/')
-  }
-
   children(id: string): string[] {
     return this.#storage.list(childrenPrefix(id))
   }

@@ -7,7 +7,6 @@
 import { boolField, intField, signedDurationField, stringField, stringListField } from '../logical/fields.ts'
 import { parseCidrs } from '../logical/cidr.ts'
 import { invalidRequest } from '../logical/errors.ts'
-import type { Fields } from '../logical/declared-fields.ts'
 import type { JsonObject } from '../logical/logical.ts'
 import { sanitizePolicies } from './policies.ts'
 
@@ -34,31 +33,6 @@ export const DEFAULT_TOKEN_SETTINGS: TokenSettings = {
   boundCidrs: [],
   noDefaultPolicy: false,
   type: 'default',
-}
-
-/** The request fields that `readTokenSettings` accepts. */
-export const TOKEN_FIELDS: Fields = {
-  token_policies: { type: 'list', about: 'Policies to attach to issued tokens, in addition to `default`.' },
-  token_ttl: { type: 'duration', about: "The initial TTL of issued tokens, or 0 to use the mount's default." },
-  token_max_ttl: {
-    type: 'duration',
-    about: "The maximum lifetime of issued tokens including renewals, or 0 to use the mount's maximum.",
-  },
-  token_explicit_max_ttl: {
-    type: 'duration',
-    about: 'A hard limit on the lifetime of issued tokens, including periodic ones, or 0 for no limit.',
-  },
-  token_period: {
-    type: 'duration',
-    about: 'If set, issued tokens are periodic, and each renewal resets their TTL to this period.',
-  },
-  token_num_uses: { type: 'int', about: 'The number of requests that an issued token can make, or 0 for unlimited.' },
-  token_bound_cidrs: { type: 'list', about: 'CIDR blocks from which clients can log in and use the issued tokens.' },
-  token_no_default_policy: { type: 'bool', about: 'Whether to omit the `default` policy from issued tokens.' },
-  token_type: {
-    type: 'string',
-    about: "The type of issued tokens: `service`, `batch`, or `default` to use the mount's setting.",
-  },
 }
 
 const TYPES: ReadonlyMap<string, TokenSettings['type']> = new Map([

@@ -126,7 +126,7 @@ export class TokenStore {
       creationTtl: ttl,
       expireTime: ttl === 0 ? null : creationTime + ttl * 1000,
       lastRenewal: null,
-      role: wanted.role ?? '',
+      role: '',
     }
     this.#checkParent(parent)
     if (batch) return { token: sealBatchToken(entry, cipher), entry }
@@ -168,14 +168,6 @@ export class TokenStore {
     for await (const entry of this.#records.all()) {
       if (entry.expireTime !== null && this.#isAlive(entry)) yield entry
     }
-  }
-
-  /**
-   * Counts the stored service tokens, and how many of them have an expiry time. Includes expired tokens that have not
-   * been removed yet.
-   */
-  count(): { readonly stored: number; readonly expiring: number } {
-    return { stored: this.#records.count(), expiring: this.#expiry.count() }
   }
 
   /** Returns the sorted accessors of all valid service tokens. Scans all tokens without blocking other requests. */
@@ -304,14 +296,6 @@ export class TokenStore {
    */
   onRenewal(mountPoint: string, terms: (entry: TokenEntry) => RenewalTerms): void {
     this.#renewals.set(mountPoint, terms)
-  }
-
-  /** Moves the renewal callback when an auth method is remounted. */
-  moveRenewals(from: string, to: string): void {
-    const terms = this.#renewals.get(from)
-    if (terms === undefined) return
-    this.#renewals.delete(from)
-    this.#renewals.set(to, terms)
   }
 
   /**

@@ -3,7 +3,6 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { freePort } from '../../ports.helper.ts'
 import { launchServer, stopServers } from '../../support/plenum-server.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 
@@ -22,29 +21,18 @@ async function plenum(line: string, status = 0, token?: string): Promise<string>
 }
 
 beforeAll(async () => {
-  const listen = `127.0.0.1:${await freePort()}`
+  const { address } = await launchServer(['--data=data', '--audit-folder=log', '--port=0'], { folder })
   const post = async (path: string, body: object, token = '') => {
     const init = { method: 'POST', body: JSON.stringify(body), headers: { 'x-vault-token': token } }
-    return JSON.parse((await (await fetch(`http://${listen}/v1/${path}`, init)).text()) || '{}')
+    return JSON.parse((await (await fetch(`${address}/v1/${path}`, init)).text()) || '{}')
   }
   put('password', 'a long planted password')
-  put(
-    'server.hcl',
-    `storage "file" { path = "${folder}/data" }
-listener "tcp" {
-  address     = "${listen}"
-  tls_disable = true
-}
-audit_folders = ["${folder}/log"]
-audit_reserve = 0
-`,
-  )
   put(
     'plenum.yaml',
     `version: 1
 hub: port
 airflow: { version: "3.3", provider: "4.8" }
-environments: { prod: { vault: { address: "http://${listen}" }, maintenance: { skip: [backup] } } }
+environments: { prod: { vault: { address: "${address}" }, maintenance: { skip: [backup] } } }
 projects:
   cranes:
     variables:
@@ -55,7 +43,6 @@ projects:
     env_vars: { MAIL_KEY: { secret: mail, field: key } }
 `,
   )
-  await launchServer(['-config=server.hcl'], { folder })
   const keys = await post('sys/init', { secret_shares: 1, secret_threshold: 1 })
   root = keys.root_token
   await post('sys/unseal', { key: keys.keys_base64[0] })

@@ -96,13 +96,7 @@ const backups = () =>
 
 beforeAll(async () => {
   for (const folder of ['hub', 'home']) mkdirSync(at(folder))
-  const port = await freePort()
-  writeFileSync(
-    at('server.hcl'),
-    `storage "file" { path = "${at('data')}" }\nlistener "tcp" {\n address = "127.0.0.1:${port}"\n tls_disable = true\n}\n`,
-  )
-  await launchServer([`-config=${at('server.hcl')}`], { folder: work })
-  address = `http://127.0.0.1:${port}`
+  ;({ address } = await launchServer(['--data', at('data'), '--port=0'], { folder: work }))
   const keys = await (await api('sys/init', { secret_shares: 1, secret_threshold: 1 }, '')).json()
   ;[root, share] = [keys.root_token, keys.keys_base64[0]]
   await api('sys/unseal', { key: share })

@@ -1,4 +1,4 @@
-/** Follows "Revoke a user when no administrator is left" on a single server that an earlier guide set up. */
+/** Follows "Revoke a user when no administrator is left" on a server whose operator was added by hand. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,7 +14,8 @@ afterAll(async () => {
 })
 
 it('creates an administrator from the unseal shares, who revokes and removes the operator', async () => {
-  const listen = `127.0.0.1:${await freePort()}`
+  const port = await freePort()
+  const listen = `127.0.0.1:${port}`
   const put = (name: string, text: string) => writeFileSync(join(folder, name), text, { mode: 0o600 })
   const post = async (path: string, body: object, token = '') => {
     const init = { method: 'POST', body: JSON.stringify(body), headers: { 'x-vault-token': token } }
@@ -27,18 +28,7 @@ it('creates an administrator from the unseal shares, who revokes and removes the
     expect(ran.status, ran.stderr).toBe(0)
     return ran
   }
-  const start = () => launchServer(['-config=server.hcl'], { folder })
-  put(
-    'server.hcl',
-    `storage "file" { path = "${folder}/data" }
-listener "tcp" {
-  address     = "${listen}"
-  tls_disable = true
-}
-audit_folders = ["${folder}/log"]
-audit_reserve = 0
-`,
-  )
+  const start = () => launchServer(['--data=data', '--audit-folder=log', `--port=${port}`], { folder })
   put(
     'plenum.yaml',
     `version: 1
@@ -59,7 +49,7 @@ environments: { prod: { vault: { address: "http://${listen}" } } }
   await plenum('up -e prod --yes', root)
   await post('sys/auth/userpass', { type: 'userpass' }, root)
   const password = { password: 'planted' }
-  const token_policies = 'plenum-my-hub-operator,server-status'
+  const token_policies = 'plenum-my-hub-operator'
   await post('auth/userpass/users/operator', { ...password, token_policies }, root)
   await post('auth/token/revoke-self', {}, root)
   const logIn = () => post('auth/userpass/login/operator', password)
@@ -67,7 +57,7 @@ environments: { prod: { vault: { address: "http://${listen}" } } }
   expect((await plenum('people -e prod', session)).stderr).toContain('this list is incomplete')
 
   await stopServer(child)
-  await plenum('server generate-root --config server.hcl --shares shares --out root-token')
+  await plenum('server generate-root --data data --audit-folder log --shares shares --out root-token')
   await start()
   await post('sys/unseal', { key })
   const fresh = readFileSync(join(folder, 'root-token'), 'utf8').trim()

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { type AuditEnvironment, type EmbeddedServer, startServer } from '../../../src/server/index.ts'
+import { type EmbeddedServer, type ServerOptions, startServer } from '../../../src/server/index.ts'
 import { launchServer, stopServer, stopServers } from '../../support/plenum-server.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { storesOf } from '../../support/stores.helper.ts'
@@ -23,7 +23,7 @@ afterEach(async () => {
 interface Life {
   readonly server: EmbeddedServer
   readonly failures: string[]
-  readonly notices: string[]
+  readonly redirected: string[]
   call(method: string, path: string, body?: object): Promise<{ readonly status: number; readonly text: string }>
 }
 
@@ -37,16 +37,16 @@ function home(name: string) {
   let token = ''
   return {
     folder,
-    async start(place: Omit<AuditEnvironment, 'keepOut'> = {}): Promise<Life> {
+    async start(place: ServerOptions['auditPlace'] = {}, auditFolders = [folder]): Promise<Life> {
       const failures: string[] = []
-      const notices: string[] = []
+      const redirected: string[] = []
       const server = await startServer({
         storage: { kind: 'lmdb', folder: join(folder, 'store') },
         port: 0,
-        auditFolders: [folder],
+        auditFolders,
         auditPlace: place,
         report(event) {
-          if (event.kind === 'audit-notice') notices.push(event.text)
+          if (event.kind === 'audit-redirected') redirected.push(event.path)
           if (event.kind !== 'audit-failed') return
           failures.push(`${event.path}: ${event.error instanceof Error ? event.error.message : ''}`)
         },
@@ -63,7 +63,7 @@ function home(name: string) {
       return {
         server,
         failures,
-        notices,
+        redirected,
         async call(method, path, body) {
           const answer = await fetch(`${server.address}/v1/${path}`, {
             method,
@@ -84,7 +84,7 @@ function home(name: string) {
 const fileAt = (path: string, options: object = {}) => ({ type: 'file', options: { file_path: path, ...options } })
 
 describe('an audit device', () => {
-  it('S13: may write only to the allowed folders, never to the store, and without a prefix', async () => {
+  it('S13: may write only to the allowed folders, and never to the store', async () => {
     const { folder, start } = home('confined')
     const { call } = await start()
     const outside = 'outside the folders this server may write audit logs to'
@@ -95,49 +95,41 @@ describe('an audit device', () => {
       [fileAt(join(folder, '..', 'audit.log')), `file_path is ${outside}`],
       [fileAt('store/audit.log'), `file_path must not be ${inStore}`],
       [fileAt(join(folder, 'logs/../store/data.mdb')), `file_path must not be ${inStore}`],
-      [{ type: 'socket', options: { socket_type: 'unix', address: '/var/run/docker.sock' } }, `address is ${outside}`],
-      [fileAt('a.log', { prefix: '#!/bin/sh ' }), 'prefix is not allowed on this server'],
+      [{ type: 'socket', options: { socket_type: 'unix', address: 'audit.sock' } }, 'unknown backend type: "socket"'],
       [fileAt('stdout'), 'this server uses its standard output for something else'],
     ] as const) {
       const { status, text: answer } = await call('PUT', 'sys/audit/x', body)
       expect([status, JSON.parse(answer).errors[0]]).toEqual([400, expect.stringContaining(text)])
     }
-    expect(existsSync(join(folder, 'a.log'))).toBe(false)
     expect((await call('GET', 'sys/audit')).status).toBe(200)
   })
 
-  it('may use a prefix and stdout if the server was started with those options', async () => {
-    const { folder, start } = home('allowed')
-    const written: string[] = []
-    const stdout = (text: string) => {
-      written.push(text)
-      return Promise.resolve()
-    }
-    const { call } = await start({ allowPrefix: true, stdout })
-    expect((await call('PUT', 'sys/audit/out', fileAt('stdout'))).status).toBe(204)
-    expect((await call('PUT', 'sys/audit/file', fileAt('a.log', { prefix: '@cee: ' }))).status).toBe(204)
-    expect((await call('PUT', 'sys/audit/two', fileAt('b.log', { prefix: 'a\nb' }))).status).toBe(400)
-    await call('GET', 'sys/mounts')
-    expect(written.join('')).toContain('"path":"sys/mounts"')
-    const lines = readFileSync(join(folder, 'a.log'), 'utf8').trimEnd().split('\n')
-    for (const line of lines) expect(JSON.parse(line.replace(/^@cee: /, ''))).toHaveProperty('type')
-    expect(lines.every((line) => line.startsWith('@cee: {'))).toBe(true)
+  it('hashes values even with log_raw, except under the top-level keys that the mount allows', async () => {
+    const { folder, start } = home('hashed')
+    const { call } = await start()
+    const config = { audit_non_hmac_request_keys: ['options', 'note'] }
+    await call('POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' }, config })
+    await call('PUT', 'sys/audit/file', fileAt('a.log', { log_raw: true }))
+    await call('POST', 'secret/data/a', { data: { note: 'planted-below' }, options: { cas: 0 }, note: 'shown-note' })
+    const text = readFileSync(join(folder, 'a.log'), 'utf8')
+    expect(text).toContain('"note":"shown-note"')
+    expect(text).toContain('"options":{"cas":0}')
+    expect(text).not.toContain('planted-below')
   })
+})
 
-  it('warns that log_raw writes secrets in plaintext', async () => {
-    const { start } = home('raw')
-    const { call, notices } = await start()
-    const { status, text } = await call('PUT', 'sys/audit/raw', fileAt('raw.log', { log_raw: true }))
-    const warning = 'audit device raw/ writes all secrets, tokens and passwords in plaintext (log_raw)'
-    expect([status, JSON.parse(text).warnings, notices]).toEqual([200, [warning], [warning]])
-  })
-
-  it('warns about low disk space and continues', async () => {
-    const { start } = home('room')
-    const { call, notices } = await start({ reserveBytes: Number.MAX_SAFE_INTEGER })
-    expect((await call('PUT', 'sys/audit/file', fileAt('a.log'))).status).toBe(204)
-    expect(notices).toEqual([expect.stringMatching(/^only \d+\.\d MiB free on the disk for the audit logs/)])
-  })
+it('S44: withholds a response that no device can log, even if the request was executed', async () => {
+  let refuses = false
+  const stdout = async (text: string) => {
+    if (refuses && text.includes('"type":"response"')) throw new Error('closed')
+  }
+  const { call } = await home('withheld').start({ stdout })
+  await call('PUT', 'sys/audit/out', fileAt('stdout'))
+  refuses = true
+  const { status, text } = await call('POST', 'auth/token/create', {})
+  expect([status, text.includes('client_token')]).toEqual([500, false])
+  refuses = false
+  expect(JSON.parse((await call('GET', 'auth/token/accessors?list=true')).text).data.keys).toHaveLength(2)
 })
 
 describe('a restart', () => {
@@ -152,10 +144,6 @@ describe('a restart', () => {
     const second = await start()
     expect(second.failures).toEqual([expect.stringMatching(/^two\/: cannot open the audit log .*two\.log: ENOENT/)])
     expect((await second.call('GET', 'sys/mounts')).status).toBe(200)
-    expect(second.server.core.auditStatus()).toMatchObject([
-      { path: 'one/', stored: 2, refused: 0, lastFailure: undefined },
-      { path: 'two/', stored: 0, refused: 2, lastFailure: { reason: expect.stringContaining('ENOENT') } },
-    ])
     mkdirSync(join(folder, 'logs'))
     await second.call('GET', 'sys/mounts')
     expect(readFileSync(join(folder, 'logs/two.log'), 'utf8').match(/"type":"response"/g)).toHaveLength(1)
@@ -168,24 +156,43 @@ describe('a restart', () => {
   })
 })
 
-describe('an audit device that the start options no longer allow', () => {
+describe('a stored audit device that the server cannot serve', () => {
   it('S44: is treated as a failing device', async () => {
     const { start, stop } = home('withdrawn')
-    const first = await start({ allowPrefix: true })
-    await first.call('PUT', 'sys/audit/prefixed', fileAt('a.log', { prefix: '@cee: ' }))
+    const first = await start({ stdout: async () => undefined })
+    await first.call('PUT', 'sys/audit/out', fileAt('stdout'))
     await first.call('PUT', 'sys/audit/plain', fileAt('b.log'))
     await stop(first)
 
     const second = await start()
-    expect(second.failures).toEqual([
-      'prefixed/: cannot use the audit device prefixed/: prefix is not allowed on this server',
-    ])
+    expect(second.failures).toEqual([expect.stringMatching(/^out\/: cannot write the audit log to stdout/)])
     expect((await second.call('GET', 'sys/mounts')).status).toBe(200)
     // No working audit device is left to record the response.
     expect((await second.call('DELETE', 'sys/audit/plain')).status).toBe(500)
     expect((await second.call('GET', 'sys/mounts')).status).toBe(500)
     await stop(second)
     await expect(start()).rejects.toMatchObject({ code: 'audit-write' })
+  })
+
+  it('S44: writes to stdout if that is free, and blocks requests when that fails', async () => {
+    const { folder, start, stop } = home('elsewhere')
+    const first = await start()
+    await first.call('PUT', 'sys/audit/file', fileAt(join(folder, 'a.log')))
+    await stop(first)
+    const before = readFileSync(join(folder, 'a.log'), 'utf8')
+
+    const written: string[] = []
+    let isOpen = true
+    const stdout = async (text: string) => {
+      if (!isOpen) throw new Error('closed')
+      written.push(text)
+    }
+    const { call, redirected } = await start({ stdout }, [])
+    expect([(await call('GET', 'sys/mounts')).status, redirected]).toEqual([200, ['file/']])
+    expect(written.join('')).toContain('"path":"sys/mounts"')
+    expect(readFileSync(join(folder, 'a.log'), 'utf8')).toBe(before)
+    isOpen = false
+    expect((await call('GET', 'sys/mounts')).status).toBe(500)
   })
 })
 

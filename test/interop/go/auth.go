@@ -80,20 +80,6 @@ func addTokens() {
 			thatRefused(err, 403)
 		}
 	})
-	add("tokens: roles", func() {
-		role := name("role")
-		path := "auth/token/roles/" + role
-		must(root.Logical().Write(path, object{"allowed_policies": reader, "orphan": true, "renewable": false}))
-		same(must(root.Logical().Read(path)).Data["orphan"], true)
-		isTrue(contains(must(root.Logical().List("auth/token/roles")).Data["keys"], role), "the role is listed")
-		made := must(tokens.CreateWithRole(&TokenCreateRequest{Policies: []string{reader}, TTL: "5m"}, role))
-		isTrue(!made.Auth.Renewable, "it cannot be renewed")
-		same(must(tokens.Lookup(made.Auth.ClientToken)).Data["role"], role)
-		_, err := tokens.CreateWithRole(&TokenCreateRequest{Policies: []string{"other"}}, role)
-		thatRefused(err, 400)
-		must(root.Logical().Delete(path))
-		isTrue(must(root.Logical().Read(path)) == nil, "the role is gone")
-	})
 	add("tokens: batch", func() {
 		auth := child(TokenCreateRequest{Type: "batch", TTL: "5m"}).Auth
 		isTrue(regexp.MustCompile(`^(hvb|b)\.`).MatchString(auth.ClientToken), "it has the batch token prefix")

@@ -19,11 +19,6 @@ type settings struct {
 	Run         string
 	AuditFolder string
 	Embedded    bool
-	TLS         *struct {
-		Address   string
-		Token     string
-		Authority string
-	}
 }
 
 type kase struct {
@@ -53,9 +48,6 @@ func main() {
 	addWrapping()
 	addSystem()
 	addWatchers()
-	if given.TLS != nil {
-		addTLS()
-	}
 	output := json.NewEncoder(os.Stdout)
 	for _, one := range cases {
 		detail := perform(one.perform)

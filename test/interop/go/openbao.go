@@ -17,7 +17,6 @@ type (
 	MountConfigInput     = api.MountConfigInput
 	EnableAuthOptions    = api.EnableAuthOptions
 	EnableAuditOptions   = api.EnableAuditOptions
-	TLSConfig            = api.TLSConfig
 	LifetimeWatcherInput = api.LifetimeWatcherInput
 )
 

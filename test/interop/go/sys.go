@@ -122,14 +122,6 @@ func addSystem() {
 		same(must(root.Sys().MountConfig(mountKV2)).DefaultLeaseTTL, 3600)
 		same(must(root.Sys().ListMounts())[mountKV2+"/"].Description, "tuned")
 	})
-	add("sys: remount", func() {
-		before, after := name("before"), name("after")
-		must0(root.Sys().Mount(before, &MountInput{Type: "kv", Options: map[string]string{"version": "1"}}))
-		must0(root.KVv1(before).Put(ctx, "key", object{"word": "moved"}))
-		must0(root.Sys().Remount(before, after))
-		same(must(root.KVv1(after).Get(ctx, "key")).Data, object{"word": "moved"})
-		must0(root.Sys().Unmount(after))
-	})
 	add("sys: auth methods", func() {
 		other := name("other")
 		must0(root.Sys().EnableAuthWithOptions(other, &EnableAuthOptions{Type: "approle", Description: "another"}))
@@ -142,25 +134,5 @@ func addSystem() {
 		client.SetNamespace(name("team"))
 		_, err := client.Auth().Token().LookupSelf()
 		isTrue(err != nil, "a request to an unknown namespace succeeded")
-	})
-}
-
-func addTLS() {
-	secure := func(caCert string) *Client {
-		config := DefaultConfig()
-		config.Address = given.TLS.Address
-		config.MaxRetries = 0
-		must0(config.ConfigureTLS(&TLSConfig{CACert: caCert}))
-		client := must(NewClient(config))
-		client.SetToken(given.TLS.Token)
-		return client
-	}
-	add("tls: with the CA certificate", func() {
-		own := must(secure(given.TLS.Authority).Auth().Token().LookupSelf())
-		same(must(own.TokenPolicies()), []string{"root"})
-	})
-	add("tls: without the CA certificate", func() {
-		_, err := secure("").Auth().Token().LookupSelf()
-		isTrue(err != nil && strings.Contains(err.Error(), "certificate signed by unknown authority"), "it was trusted")
 	})
 }

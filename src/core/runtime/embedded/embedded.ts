@@ -31,7 +31,6 @@ import { prepareHome } from '../store-location.ts'
 import { removeServerFile, writeServerFile } from './server-file.ts'
 import { type ServerErrors, watchServerErrors } from './server-errors.ts'
 import { endSharing, ensureStoresFile } from '../stores.ts'
-import { readVersion } from '../../../base/system/version.ts'
 import { userLockoutOf } from './user-lockout.ts'
 import { embeddedEndpoint, type Endpoint, notRunning } from '../endpoint.ts'
 import type { Observer } from '../observer.ts'
@@ -234,16 +233,14 @@ async function settingsOf(
   { env }: OpenHub,
   { home }: RunFolder,
   { report }: ServerErrors,
-): Promise<Pick<ServerOptions, 'auditFolders' | 'userLockout' | 'userLockoutSettings' | 'report' | 'version'>> {
+): Promise<Pick<ServerOptions, 'auditFolders' | 'userLockout' | 'appRoleLockout' | 'report'>> {
   // Disable lockout for AppRole. A secret ID cannot be guessed, so lockout adds no protection. It would also do harm:
   // failed logins with a retired secret ID would lock out the clients that use the new one.
-  const approle = { disabled: true, threshold: undefined, duration: undefined, counterReset: undefined }
   return {
     auditFolders: [home],
     userLockout: userLockoutOf(env.all()),
-    userLockoutSettings: { approle },
+    appRoleLockout: false,
     report,
-    version: readVersion(),
   }
 }
 

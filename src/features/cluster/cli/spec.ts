@@ -9,7 +9,7 @@ export const CLUSTER_COMMAND = defineCommand({
   name: 'cluster',
   summary: 'Set up and operate a HashiCorp Vault or OpenBao cluster',
   description:
-    "Sets up and maintains an OpenBao or HashiCorp Vault cluster with raft storage for one of the hub's environments. The commands init, unseal, harden, status, rekey and root-token also work on Plenum's single server.",
+    "Sets up and maintains an OpenBao or HashiCorp Vault cluster with raft storage for one of the hub's environments.",
   examples: ['plenum cluster up -e local', 'plenum cluster config -e prod --compose'],
   commands: [
     defineCommand({

@@ -17,7 +17,6 @@ import { type Bundle, bundleDocument, parseBundle, readBundle } from './bundle.t
 import { configToInstall, requireSameNode, tlsToInstall } from './keep.ts'
 import { layoutOf } from './layout.ts'
 import { settingsOf, withoutSecrets } from './settings.ts'
-import { nodeAt } from './single-server.ts'
 
 let base = ''
 beforeEach(() => {
@@ -40,12 +39,30 @@ const later = (ms: number) => vi.useFakeTimers({ toFake: ['Date'], now: Date.now
 async function filesOf(bundle: Bundle) {
   const config = bundle.file('server.hcl')
   const tls = await tlsToInstall(bundle, {})
-  return layoutOf(bundle, settingsOf(config, hostPathsOf('openbao')), { config, tls }).files
+  return layoutOf(bundle, { config, tls }).files
 }
 
-it("reads a host's record of format 1", () => {
+it("recognizes a built-in server by its host's record", () => {
   const file = join(import.meta.dirname, '../../../../test/vectors/installed-1.json')
-  expect(readInstalledServer(file)).toMatchObject({ server: 'plenum', isManual: true })
+  expect(() => readInstalledServer(file)).toThrow(expect.objectContaining({ code: 'server-built-in' }))
+})
+
+it("reads an installed node's record and listener", async () => {
+  const bundle = await exported()
+  const record = (await filesOf(bundle)).find(({ path }) => path.endsWith('installed.json'))
+  writeFileSync(join(base, 'installed.json'), String(record?.text))
+  expect(readInstalledServer(join(base, 'installed.json'))).toMatchObject({
+    server: 'openbao',
+    auditFolder: '/opt/openbao/logs',
+  })
+  const listenerOf = (address: string) =>
+    settingsOf(bundle.file('server.hcl').replace('0.0.0.0:8200', address), hostPathsOf('openbao')).listener
+  expect([':8200', '[::]:443', '10.0.0.7:8300'].map(listenerOf)).toMatchObject([
+    { host: '0.0.0.0', port: 8200, certificate: '/opt/openbao/node.pem' },
+    { host: '::', port: 443 },
+    { host: '10.0.0.7', port: 8300 },
+  ])
+  expect(() => listenerOf('no port')).toThrow('has no listener with TLS')
 })
 
 describe('a bundle', () => {
@@ -171,16 +188,6 @@ it("ignores the operator's copy of a certificate that the host renews, unless th
   expect((await renewCertificates(folder, { deploy })).problems).toMatchObject([
     { message: 'the --deploy command for bao-1 failed with 7' },
   ])
-})
-
-it('accepts only a host name or address that clients can use', () => {
-  expect(['Vault.test', '10.0.0.7', 'fd00::7'].map((host) => nodeAt(host, 443).address)).toEqual([
-    'https://vault.test:443',
-    'https://10.0.0.7:443',
-    'https://[fd00::7]:443',
-  ])
-  for (const host of ['', 'a..b', '-a', 'a:8200', 'https://a', '1.2.3', '0x7f', '0.0.0.0', '::', '*.a', 'a"\nb'])
-    expect(() => nodeAt(host, 8200), host).toThrow('invalid --host')
 })
 
 it("hides a seal's secrets in the configuration that is shown", () => {

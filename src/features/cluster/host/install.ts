@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { readText } from '../../../core/cluster/folder.ts'
+import { hostPathsOf } from '../../../core/cluster/host-paths.ts'
 import { isSame, servedCertificate } from '../../../core/cluster/served-certificate.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { runSystem } from '../../../core/systemd/host.ts'
@@ -60,8 +61,18 @@ async function awaitResponse(local: LocalNode, signal: AbortSignal): Promise<Sea
 }
 
 /** New logs inherit the folder's group. The server owns the folder, so links in it are not followed. */
-async function shareOldLogs({ folder, settings }: LocalNode): Promise<void> {
-  const logs = [`${settings.auditFolder}/`, '-maxdepth', '1', '-type', 'f', '-name', '*.log*', '-user', folder.server]
+async function shareOldLogs({ folder }: LocalNode): Promise<void> {
+  const logs = [
+    `${hostPathsOf(folder.server).logs}/`,
+    '-maxdepth',
+    '1',
+    '-type',
+    'f',
+    '-name',
+    '*.log*',
+    '-user',
+    folder.server,
+  ]
   await runSystem('find', ...logs, '-exec', 'chgrp', '--no-dereference', AUDIT_GROUP, '{}', '+')
   await runSystem('systemctl', 'start', 'plenum-audit.service')
 }

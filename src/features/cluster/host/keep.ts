@@ -28,7 +28,7 @@ export function requireSameNode({ cluster, node, file }: Bundle, present: Presen
   const { home } = hostPathsOf(cluster.server)
   const { nodeId = '', sealKey, ca } = present
   const afresh = `to start again with an empty node, stop ${cluster.server}.service and move ${home} away`
-  if (cluster.server !== 'plenum' && nodeId !== '' && nodeId !== node.name)
+  if (nodeId !== '' && nodeId !== node.name)
     throw unfit(`this host runs node ${nodeId}, but the bundle is for ${node.name}`, `export ${nodeId}; ${afresh}`)
   if (sealKey !== undefined && !sealFileNamesOf(cluster).some((name) => file(name) === sealKey.trim()))
     throw unfit(

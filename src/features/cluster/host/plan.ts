@@ -1,38 +1,30 @@
 /** Plans `plenum server install`: reads the host, and rejects whatever would fail or lose something. Changes nothing. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { builtInServerError } from '../../../base/findings/built-in-server.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { logRotation } from '../../../core/cluster/deployment.ts'
 import { type ClusterDescription, portOf } from '../../../core/cluster/description.ts'
 import { readIfExists } from '../../../core/cluster/folder.ts'
-import { HOST_CLUSTER_FOLDER, hostPathsOf, SINGLE_SERVER } from '../../../core/cluster/host-paths.ts'
-import {
-  isUnitActive,
-  membersOfGroup,
-  requireFreePort,
-  requireStartInUnit,
-  requireSystemdHost,
-  SYSTEM_PATH,
-  unfit,
-} from '../../../core/systemd/host.ts'
+import { HOST_CLUSTER_FOLDER, HOST_FOLDER, hostPathsOf } from '../../../core/cluster/host-paths.ts'
+import { isUnitActive, requireFreePort, requireSystemdHost, SYSTEM_PATH, unfit } from '../../../core/systemd/host.ts'
 import { changeOf, describeInstallation, type Installation } from '../../../core/systemd/installation.ts'
-import { AUDIT_GROUP, readInstalledServer, UNSEAL_SHARES_FILE } from '../../../core/systemd/installed-server.ts'
+import {
+  AUDIT_GROUP,
+  type InstalledServer,
+  readInstalledServer,
+  UNSEAL_SHARES_FILE,
+} from '../../../core/systemd/installed-server.ts'
 import { findProgram } from '../../../base/system/programs.ts'
 import { serverTitle } from '../find-program.ts'
 import { type Bundle, parseBundle, readBundle } from './bundle.ts'
 import { configToInstall, type PresentFiles, requireSameNode, tlsToInstall } from './keep.ts'
 import { layoutOf } from './layout.ts'
-import { type InstalledNode, installedNodeOf } from './local-node.ts'
+import { installedNodeOf } from './local-node.ts'
 import { type HostSettings, settingsOf, withoutSecrets } from './settings.ts'
-import { manualBundle, singleServerBundle, type SingleServerOptions } from './single-server.ts'
 import { requireRunnerApart } from '../../../core/hosts/runner.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
-
-export interface InstallOptions extends SingleServerOptions {
-  /** The output of `plenum cluster export`. */
-  readonly bundle?: Sensitive<string> | undefined
-}
 
 export interface ServerPlan {
   readonly server: ClusterDescription['server']
@@ -44,48 +36,29 @@ export interface ServerPlan {
   readonly warnings: readonly { readonly message: string; readonly hint: string }[]
 }
 
-/** @throws {CommandError} */
-export async function planServer(options: InstallOptions): Promise<ServerPlan> {
-  const hasSettings = (options.host ?? options.port ?? options.tlsFrom ?? options.certificateLifetime) !== undefined
-  const settingsError = () =>
-    usageError(
-      '--host, --port, --tls-from and --certificate-lifetime do not apply to a cluster node',
-      `pass the settings to ${plenum('cluster config')}, and export the node again`,
-    )
-  if (options.bundle !== undefined && hasSettings) throw settingsError()
-  const given = options.bundle && parseBundle(options.bundle)
+/** `exported` is the output of `plenum cluster export`. Without it, the host's node is reinstalled. @throws {CommandError} */
+export async function planServer(exported: Sensitive<string> | undefined): Promise<ServerPlan> {
+  const given = exported && parseBundle(exported)
   await requireSystemdHost('ProtectHome=yes')
   requireRunnerApart('server')
+  // A built-in server that was installed by hand has no record.
+  if (existsSync(join(HOST_FOLDER, 'server.hcl'))) throw builtInServerError()
   const installed = readInstalledServer()
-  const hasSingle = existsSync(SINGLE_SERVER.config)
-  const present = installed?.server ?? (hasSingle ? 'plenum' : undefined)
-  const server = given?.cluster.server ?? present ?? 'plenum'
-  if (present !== undefined && present !== server)
-    throw unfit(`this host already has ${present}.service`, 'use one host for each server')
-  // On a cluster node, only root runs Plenum.
-  if (server === 'plenum') await requireStartInUnit('User=nobody')
-  if (server !== 'plenum' && hasSettings) throw settingsError()
+  const bundle = given ?? installedBundle(installed)
+  const { server } = bundle.cluster
+  if (installed !== undefined && installed.server !== server)
+    throw unfit(`this host already has ${installed.server}.service`, 'use one host for each server')
   await requireOwnUnit(server, installed !== undefined)
 
   const paths = hostPathsOf(server)
   const files = presentFiles(server)
-  const before = () => installed && installedNodeOf(installed)
-  if (server === 'plenum' && files.config !== undefined && (installed === undefined || installed.isManual === true)) {
-    if (given !== undefined) throw unfit('this server was installed by hand', 'omit --from')
-    const settings = settingsOf(files.config, paths)
-    const bundle = manualBundle(options, settings, before())
-    const kept = `keeping ${paths.config}, the certificate and the store of the manual installation`
-    const hint = 'clients need no change. Plenum does not renew this certificate'
-    return complete(bundle, settings, layoutOf(bundle, settings, undefined), [{ message: kept, hint }])
-  }
-  const bundle = given ?? (await bundleFromHost(server, options, before()))
   const installedConfig = readIfExists(join(HOST_CLUSTER_FOLDER, bundle.node.name, 'server.hcl'))
   requireSameNode(bundle, files)
   const config = configToInstall(bundle, { ...files, installedConfig })
   const settings = settingsOf(config, paths)
   requireAddress(bundle, settings)
   const tls = await tlsToInstall(bundle, files)
-  return complete(bundle, settings, layoutOf(bundle, settings, { config, tls }), [
+  return complete(bundle, settings, layoutOf(bundle, { config, tls }), [
     ...configWarnings(bundle, config, files),
     ...warningIf(
       bundle.cluster.tls === 'given' && tls.certificate !== bundle.file('node.pem'),
@@ -95,13 +68,11 @@ export async function planServer(options: InstallOptions): Promise<ServerPlan> {
   ])
 }
 
-function bundleFromHost(
-  server: ClusterDescription['server'],
-  options: InstallOptions,
-  before: InstalledNode | undefined,
-): Bundle | Promise<Bundle> {
-  if (server === 'plenum' || before === undefined) return singleServerBundle(options, before)
-  return readBundle(before.folder, before.node.name)
+function installedBundle(installed: InstalledServer | undefined): Bundle {
+  if (installed === undefined)
+    throw usageError('missing --from <file>', `pass the output of ${plenum('cluster export NODE')}`)
+  const { folder, node } = installedNodeOf(installed)
+  return readBundle(folder, node.name)
 }
 
 function presentFiles(server: ClusterDescription['server']): PresentFiles {
@@ -121,14 +92,12 @@ function presentFiles(server: ClusterDescription['server']): PresentFiles {
 async function requireOwnUnit(server: ClusterDescription['server'], isInstalled: boolean): Promise<void> {
   const { config } = hostPathsOf(server)
   const unit = `${server}.service`
-  if (server !== 'plenum') {
-    const program = server === 'vault' ? 'vault' : 'bao'
-    if (findProgram(program, { PATH: SYSTEM_PATH }) === undefined)
-      throw unfit(`\`${program}\` was not found in ${SYSTEM_PATH}`, `install ${serverTitle(server)} for all users`)
-  }
+  const program = server === 'vault' ? 'vault' : 'bao'
+  if (findProgram(program, { PATH: SYSTEM_PATH }) === undefined)
+    throw unfit(`\`${program}\` was not found in ${SYSTEM_PATH}`, `install ${serverTitle(server)} for all users`)
   if (isInstalled) return
   const text = readIfExists(`/etc/systemd/system/${unit}`)
-  const isOurs = text?.includes(server === 'plenum' ? config : `WorkingDirectory=/opt/${server}\n`) === true
+  const isOurs = text?.includes(`WorkingDirectory=/opt/${server}\n`) === true
   if ((text !== undefined && !isOurs) || (!existsSync(config) && (await isUnitActive(unit))))
     throw unfit(
       `${unit} exists, but does not use ${config}`,
@@ -142,7 +111,7 @@ function requireAddress({ cluster, node }: Bundle, { listener }: HostSettings): 
   if (listener.certificate === certificate && listener.port === portOf(node.address)) return
   throw unfit(
     `${config} has no listener on port ${portOf(node.address)} with the certificate ${certificate}`,
-    'restore that listener; you may add others. To change the port or the certificate, use the options instead',
+    'restore that listener; you may add others. To change the port or the certificate, export the node again',
   )
 }
 
@@ -171,30 +140,23 @@ async function complete(
   const current = isRunning ? readIfExists(paths.config) : undefined
   const { host, port } = settings.listener
   if (!isRunning || (current !== undefined && settingsOf(current, paths).listener.port !== port))
-    for (const one of server === 'plenum' ? [port] : [port, port + 1])
+    for (const one of [port, port + 1])
       await requireFreePort(host, one, 'stop the program that uses the port, or choose another port')
 
   // logrotate would also read a saved copy of its file, so an existing file stays.
   const rotation = { path: `/etc/logrotate.d/${server}`, mode: 0o644, text: logRotation(cluster) }
   const isRotated = existsSync(rotation.path)
-  // Readers of the log used to join the server's group.
-  const readers = server === 'plenum' && !existsSync(HOST_CLUSTER_FOLDER) ? await membersOfGroup(server) : []
-  const joined = await membersOfGroup(AUDIT_GROUP)
-  const members = readers.filter((user) => !joined.includes(user)).map((user) => ({ user, group: AUDIT_GROUP }))
   const installation = {
     ...layout,
-    members,
     folders: [...layout.folders, ...(isRotated ? [] : [{ path: '/etc/logrotate.d', mode: 0o755 }])],
     files: [...layout.files, ...(isRotated ? [] : [rotation])],
   }
-  const unsealsItself =
-    cluster.seal.kind !== 'shamir' ||
-    [UNSEAL_SHARES_FILE, `/etc/systemd/system/${unit}.d/unseal.conf`].some((file) => existsSync(file))
+  const unsealsItself = cluster.seal.kind !== 'shamir' || existsSync(UNSEAL_SHARES_FILE)
   return {
     server,
     address: node.address,
     installation,
-    changes: [...(await describeInstallation(installation)), `let group ${AUDIT_GROUP} read ${settings.auditFolder}/`],
+    changes: [...(await describeInstallation(installation)), `let group ${AUDIT_GROUP} read ${paths.logs}/`],
     texts: installation.files.flatMap((file) => {
       const { path, text } = file
       const isShown = typeof text === 'string' && !/\.(?:pem|json)$/.test(path) && changeOf(file) !== 'keep'
@@ -206,11 +168,6 @@ async function complete(
         isRunning && !unsealsItself,
         'the restart seals the server',
         `it serves no secrets until the key holders run ${plenum('cluster unseal')}`,
-      ),
-      ...warningIf(
-        members.length > 0,
-        `the audit log moves from group ${server} to group ${AUDIT_GROUP}`,
-        'restart the services that read it, such as the monitor, and log in again',
       ),
       ...warningIf(
         findProgram('logrotate', { PATH: SYSTEM_PATH }) === undefined,

@@ -24,7 +24,7 @@ export async function renewInstalled(options: CertificateOptions): Promise<Renew
   const { force = false, wait = 60_000, signal, preview } = options
   const local = requireLocalNode()
   const { folder, node, unit } = local
-  const files = folder.tls === 'own' ? hostPathsOf(folder.server) : local.settings.listener
+  const files = hostPathsOf(folder.server)
   const { stored, certificate } = await currentCertificate(folder, node, files, { force, isOnHost: true })
   if (certificate !== stored) {
     if (preview === undefined) writePublicFile(files.certificate, certificate)
@@ -46,7 +46,7 @@ export async function renewInstalled(options: CertificateOptions): Promise<Renew
   }
   return {
     nodes: [{ name: node.name, renewed: isStale || certificate !== stored, expiresAt: expiryOf(certificate) }],
-    problems: expiryProblems(folder, node, certificate),
+    problems: expiryProblems(node, certificate),
     isRunning,
   }
 }

@@ -1,14 +1,11 @@
 /** Generates the systemd units of an installed server. Pure. */
 import { checkSecondsOf } from '../../../core/cluster/certificate-lifetime.ts'
 import { nodeUnit } from '../../../core/cluster/deployment.ts'
-import { hostPathsOf, SINGLE_SERVER } from '../../../core/cluster/host-paths.ts'
-import { NODE_SANDBOX } from '../../../core/schedule/service.ts'
-import { unitText, unitWord } from '../../../core/schedule/timer.ts'
+import { hostPathsOf } from '../../../core/cluster/host-paths.ts'
 import { SYSTEM_PROGRAM } from '../../../core/systemd/host.ts'
 import { type SystemFile, unitFile } from '../../../core/systemd/installation.ts'
 import { AUDIT_GROUP, UNSEAL_SHARES_FILE } from '../../../core/systemd/installed-server.ts'
 import type { Bundle } from './bundle.ts'
-import type { HostSettings } from './settings.ts'
 
 export const CERTIFICATE_TIMER = 'plenum-certificate.timer'
 export const AUDIT_WATCH = 'plenum-audit.path'
@@ -24,13 +21,13 @@ PrivateDevices=yes
 ProtectHome=yes
 ProtectSystem=strict`
 
-export function unitFiles({ cluster, node }: Pick<Bundle, 'cluster' | 'node'>, settings: HostSettings): SystemFile[] {
+export function unitFiles({ cluster, node }: Pick<Bundle, 'cluster' | 'node'>): SystemFile[] {
   const { server } = cluster
   const unit = `${server}.service`
   const seconds = checkSecondsOf(cluster)
-  const logs = settings.auditFolder
+  const logs = hostPathsOf(server).logs
   return [
-    unitFile(unit, server === 'plenum' ? singleServerUnit(settings) : nodeUnit(cluster, node)),
+    unitFile(unit, nodeUnit(cluster, node)),
     unitFile(
       `${unit}.d/plenum.conf`,
       `[Unit]
@@ -94,7 +91,7 @@ StartLimitIntervalSec=0
 Type=oneshot
 User=${server}
 # An audit device with mode 0600 sets that mode whenever it opens its file.
-ExecStart=/usr/bin/env find ${unitWord(`${logs}/`).replaceAll('$', () => '$$')} -maxdepth 1 -type f -name *.log* ! -perm -g+r -exec chmod g+r {} +
+ExecStart=/usr/bin/env find ${logs}/ -maxdepth 1 -type f -name *.log* ! -perm -g+r -exec chmod g+r {} +
 `,
     ),
     unitFile(
@@ -104,7 +101,7 @@ Description=Let the group ${AUDIT_GROUP} read the audit log
 Wants=plenum-audit.timer
 
 [Path]
-PathChanged=${unitText(logs)}
+PathChanged=${logs}
 
 [Install]
 WantedBy=paths.target
@@ -123,39 +120,4 @@ OnUnitInactiveSec=60
 `,
     ),
   ]
-}
-
-function singleServerUnit({ ports, writable }: HostSettings): string {
-  const capability = ports.some((port) => port < 1024) ? 'CAP_NET_BIND_SERVICE' : ''
-  const folders = [...new Set(writable)].map((folder) =>
-    folder.startsWith('/run/')
-      ? `RuntimeDirectory=${unitWord(folder.slice('/run/'.length))}\n`
-      : `ReadWritePaths=${unitWord(folder)}\n`,
-  )
-  return `[Unit]
-Description=Plenum, a Vault-compatible server
-Wants=network-online.target
-After=network-online.target
-StartLimitIntervalSec=0
-
-[Service]
-Type=exec
-User=plenum
-Group=plenum
-WorkingDirectory=${SINGLE_SERVER.home}
-ExecStart=${PLENUM} server -config=${SINGLE_SERVER.config}
-ExecReload=/bin/sh -c 'kill -HUP $MAINPID'
-Restart=always
-RestartSec=5
-# The server waits up to 10 s for running requests.
-TimeoutStopSec=20
-UMask=0077
-CapabilityBoundingSet=${capability}
-AmbientCapabilities=${capability}
-${folders.join('')}${SANDBOX}
-${NODE_SANDBOX}
-
-[Install]
-WantedBy=multi-user.target
-`
 }

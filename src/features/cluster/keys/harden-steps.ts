@@ -17,6 +17,7 @@ import {
   readRateLimit,
   readRole,
   type VaultClient,
+  VaultError,
   writeAuthConfig,
   writeRateLimit,
   writeRole,
@@ -29,8 +30,6 @@ import { foreignResourceError } from '../../../core/people/grants.ts'
 import { passwordSignInStep } from '../../../core/people/person.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
-import { SINGLE_SERVER_AUDIT } from '../../../core/cluster/server-config.ts'
-import { isPlenumServer } from './single-server.ts'
 import { auditProblems } from './health.ts'
 import { type FoundCluster } from '../../../core/cluster/nodes.ts'
 import { writeUnlessRevoked } from '../../../core/apply/write-policy.ts'
@@ -71,13 +70,10 @@ export function hasMethod({ methods }: Hardening, mount: string, type: string): 
  */
 export async function auditSteps({ client, described, observer, signal }: Hardening): Promise<AccessStep[]> {
   const present = await listAuditDevices(client, signal)
-  const isSingle = await isPlenumServer(client, signal)
-  const forSingle = isSingle && present.length === 0 ? SINGLE_SERVER_AUDIT : []
-  const missing =
-    described?.server === 'vault' ? described.audit.filter(({ name }) => !present.includes(name)) : forSingle
+  const missing = described?.server === 'vault' ? described.audit.filter(({ name }) => !present.includes(name)) : []
   const count = present.length + missing.length
-  if (count === 0) throwIfProblems(auditProblems(count, isSingle))
-  for (const { message, hint, code } of auditProblems(count, isSingle)) warn(observer, message, hint, code)
+  if (count === 0) throwIfProblems(auditProblems(count))
+  for (const { message, hint, code } of auditProblems(count)) warn(observer, message, hint, code)
   return missing.map((device) =>
     step(true, `enable audit device ${device.name}`, () => enableAuditDevice(client, device, signal)),
   )
@@ -150,8 +146,18 @@ export async function lockoutStep(at: Hardening): Promise<AccessStep> {
 /**
  * Returns the step that sets the rate limit. An existing limit is changed only if `asked` specifies a different limit.
  */
-export async function limitStep({ client, signal }: Hardening, asked: number | undefined): Promise<AccessStep> {
-  const present = await readRateLimit(client, signal)
+export async function limitStep(
+  { client, observer, signal }: Hardening,
+  asked: number | undefined,
+): Promise<AccessStep> {
+  const present = await readRateLimit(client, signal).catch((error: unknown) => {
+    if (asked === undefined && error instanceof VaultError && error.code === 'vault-not-found') return null
+    throw error
+  })
+  if (present === null) {
+    warn(observer, 'this server has no rate limits, so none is set')
+    return { says: [], take: async () => undefined }
+  }
   const rate = asked ?? present?.rate ?? DEFAULT_RATE
   return step(rate !== present?.rate, `limit each client IP address to ${rate} requests per second`, () =>
     writeRateLimit(client, { name: present?.name ?? 'plenum', rate }, signal),

@@ -21,8 +21,6 @@ export interface ClusterDetails {
   readonly backup?: BackupStatus | undefined
   readonly audit?: readonly string[] | undefined
   readonly rootTokens?: number | undefined
-  /** True for Plenum's own server. */
-  readonly isSingleServer?: boolean | undefined
 }
 
 export interface SeenNode extends NodeState {
@@ -39,7 +37,7 @@ export interface Verdict {
 const DAY = 86_400_000
 
 export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDetails, now: number): Verdict {
-  const { members, credentials = [], backup, audit, rootTokens = 0, isSingleServer = false } = inside
+  const { members, credentials = [], backup, audit, rootTokens = 0 } = inside
   const ofCredentials = (state: HeldCredential['state'], words: string, hint: string): Problem[] =>
     credentials.flatMap((one) =>
       when(one.state === state, 'credentials-ending', `the credentials of role ${one.role} ${words}`, hint),
@@ -54,7 +52,7 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
         'no longer work',
         `run ${plenum('login --admin')}, then ${plenum('cluster renew')}. If the role is revoked, first run ${plenum('revoke NAME --lift')}`,
       ),
-      ...(audit?.length === 0 ? auditProblems(0, isSingleServer) : []),
+      ...(audit?.length === 0 ? auditProblems(0) : []),
       ...(backup?.restoreUnfinished === true ? [unfinishedRestore()] : []),
       ...when(
         backup?.failed !== undefined,
@@ -67,21 +65,14 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
       ...nodes.flatMap((node) => certificateProblems(node, now)),
       ...recoveryProblems(nodes),
       ...ofCredentials('ending', 'expire soon', `run ${plenum('cluster renew')}`),
-      ...(audit?.length === 1 ? auditProblems(1, isSingleServer) : []),
+      ...(audit?.length === 1 ? auditProblems(1) : []),
       ...rootProblems(rootTokens),
       ...(backup === undefined ? [] : backupProblems(backup, now)),
     ],
   }
 }
 
-export function auditProblems(devices: number, isSingleServer: boolean): Problem[] {
-  if (isSingleServer)
-    return when(
-      devices === 0,
-      'cluster-audit-devices',
-      'the server has no audit device',
-      `run ${plenum('cluster harden')}`,
-    )
+export function auditProblems(devices: number): Problem[] {
   return when(
     devices < 2,
     'cluster-audit-devices',

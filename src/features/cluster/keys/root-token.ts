@@ -116,14 +116,11 @@ async function withRootGeneration<T>(
       },
     )
   }
-  const offline =
-    node.seal.storageType === 'file' ? 'run `plenum server generate-root` on a stopped single server, or ' : ''
-  const wayBack = `${offline}restart the nodes with ${generateRootSetting(cluster)}`
   throw new CommandError(
     'cluster-root-refused',
     'this cluster allows only a logged-in administrator to generate a root token',
     {
-      hint: `run ${plenum('login --admin')}. If no one can log in, ${wayBack} (docs/reference/servers.md#cluster-keys-and-administrators)`,
+      hint: `run ${plenum('login --admin')}. If no one can log in, restart the nodes with ${generateRootSetting(cluster)} (docs/reference/servers.md#cluster-keys-and-administrators)`,
     },
   )
 }
@@ -137,7 +134,7 @@ function generateRootSetting({ described }: FoundCluster): string {
     vault: '`enable_unauthenticated_access = ["generate-root"]` at the top level of their configuration',
     openbao: '`disable_unauthed_generate_root_endpoints = false` in their listener',
   }
-  return described === undefined || described.server === 'plenum'
+  return described === undefined
     ? `${settings.vault} on HashiCorp Vault, or ${settings.openbao} on OpenBao`
     : settings[described.server]
 }

@@ -33,7 +33,6 @@ import {
   problemsOfNodes,
 } from '../../../core/cluster/nodes.ts'
 import { isOfOldCa, readStatesWithOldCa } from './old-ca.ts'
-import { isPlenumServer } from './single-server.ts'
 import { currentTokens } from './root-token.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { withClient } from '../../../vault/with-client.ts'
@@ -190,7 +189,6 @@ async function readClusterDetails(
     backup,
     audit,
     rootTokens: roots?.length,
-    isSingleServer: audit && (await part(() => isPlenumServer(client, signal))),
     errors: [...errors, ...locked.map(lockedProblem)],
     warnings: [...(isPartial && errors.length === 0 ? [unseen()] : []), ...skipped],
   }

@@ -2,9 +2,7 @@
  * `plenum server generate-root`: creates a new root token when no root token is left. It needs the unseal shares, or
  * the key file that `plenum up` created.
  *
- * Generating a root token through the API requires a token with sudo (security statement S16 in
- * docs/contributing/security-statements.md). This command needs no token, because it opens the store directly while the
- * server is stopped.
+ * It needs no token, because it opens the store directly while the server is stopped. The API has no equivalent.
  *
  * Invariant: the token's creation is written to the audit log before the token is output. The token goes either to
  * stdout or to a new file with mode 0600, never both. The unseal key is zeroed in memory afterwards.
@@ -18,7 +16,6 @@ import { CommandError, systemHint, usageError } from '../../../base/findings/fai
 import { findRun, nearestHub, hubNotFoundMessage, shown } from '../../../core/runtime/open-hub.ts'
 import { writeTo } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { resolveServerSettings } from './settings.ts'
 import { keyFromFiles, keyFromTerminal, wrongShares } from '../../../terminal/unseal-shares.ts'
 import type { GenerateRootFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
@@ -69,7 +66,7 @@ async function createRootToken(
     storage: { kind: 'lmdb', folder },
     auditFolders,
     // Stdout is reserved for the token, so audit devices that log to stdout are redirected to stderr.
-    auditPlace: { stdout: (text) => writeTo(screen.io.stderr, text), allowPrefix: true },
+    auditPlace: { stdout: (text) => writeTo(screen.io.stderr, text) },
     report: (event) => screen.tell({ kind: 'server', event }),
   })
   return withKey(core, folder, options, screen, async (found) => {
@@ -163,23 +160,21 @@ function checkGenerateRootFlags({ dev = false, shares, keyFile }: GenerateRootFl
     throw usageError('--shares and --key-file cannot be used together', 'pass only one of them')
 }
 
-/** @throws {CommandError} if neither `--data` nor `--config` is passed and no hub is found */
+/** @throws {CommandError} if `--data` is not passed and no hub is found */
 function resolveStoreLocation(options: GenerateRootFlags): StoreLocation {
-  if (options.data === undefined && options.config === undefined) {
-    // If no plenum.yaml is found, throw an error that also suggests --data and --config.
-    if (options.hub === undefined && nearestHub() === undefined)
-      throw noStore(`no store specified, and ${hubNotFoundMessage()}`)
-    const { vault, home } = findRun(options)
-    return { folder: vault, auditFolders: [home] }
-  }
-  const { storage, auditFolders } = resolveServerSettings(options)
-  if (storage.kind === 'memory') throw noStore('the configuration uses in-memory storage, so there is no store on disk')
-  return { folder: storage.folder, auditFolders }
+  const { data, auditFolder } = options
+  if (data !== undefined)
+    return { folder: resolve(data), auditFolders: auditFolder === undefined ? [] : [resolve(auditFolder)] }
+  // If no plenum.yaml is found, throw an error that also suggests --data.
+  if (options.hub === undefined && nearestHub() === undefined)
+    throw noStore(`no store specified, and ${hubNotFoundMessage()}`)
+  const { vault, home } = findRun(options)
+  return { folder: vault, auditFolders: [home] }
 }
 
 function noStore(message: string): CommandError {
   return new CommandError('store-missing', message, {
-    hint: "pass the store's folder with --data, the server's configuration with --config, or the hub with --hub",
+    hint: "pass the store's folder with --data, or the hub with --hub",
   })
 }
 

@@ -1,6 +1,6 @@
 /** `plenum server install`: shows the plan, asks, installs, and says what to do next. */
 import { usageError } from '../../../base/findings/failure.ts'
-import { SINGLE_SERVER } from '../../../core/cluster/host-paths.ts'
+import { HOST_CA_FILE } from '../../../core/cluster/host-paths.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { readValueFile } from '../../../terminal/input.ts'
@@ -20,7 +20,7 @@ export async function install(flags: InstallFlags, screen: Screen): Promise<numb
     )
   const bundle =
     from === undefined ? undefined : await interruptible((signal) => readValueFile(from, screen.io, signal))
-  const plan = await planServer({ ...flags, bundle })
+  const plan = await planServer(bundle)
   const { server, address, changes, texts } = plan
   for (const { path, text } of texts) screen.say(`${path}:\n${text.replaceAll(/^(?=.)/gm, '    ')}`)
   if (flags.dryRun !== true) screen.say(['this will:', ...changes].join('\n  '))
@@ -29,19 +29,17 @@ export async function install(flags: InstallFlags, screen: Screen): Promise<numb
   if (!(await confirmOrFail(`install ${server}.service`, flags, screen))) return 1
   const seal = await interruptible((signal) => installServer(plan, screen, signal))
   const { initialized, sealed } = seal
-  screen.document({ server, address, caFile: SINGLE_SERVER.ca, initialized, sealed, changes })
+  screen.document({ server, address, caFile: HOST_CA_FILE, initialized, sealed, changes })
   screen.say(`${server}.service responds over TLS, for ${address}`)
   screen.say(nextStep(plan, seal))
   return 0
 }
 
-function nextStep({ server, address }: ServerPlan, { initialized, sealed, type }: SealStatus): string {
+function nextStep({ server }: ServerPlan, { initialized, sealed, type }: SealStatus): string {
   if (!sealed) return 'the server is unsealed'
   if (initialized)
     return type === 'shamir'
       ? `the server is sealed; unless it unseals itself, run ${plenum('cluster unseal')} in your hub`
       : `the server has not unsealed itself; see \`journalctl -u ${server}\``
-  if (server !== 'plenum')
-    return `the node is empty. Install any other nodes, and run ${plenum('cluster init')} in your hub; to recover lost data, run ${plenum('backup restore')} instead`
-  return `the server is empty. Copy ${SINGLE_SERVER.ca} to your hub, add this environment to plenum.yaml, and run ${plenum('cluster init')} (for a lost server, ${plenum('backup restore')} instead):\n  vault: { address: "${address}", ca_cert: ca.pem }`
+  return `the node is empty. Install any other nodes, and run ${plenum('cluster init')} in your hub; to recover lost data, run ${plenum('backup restore')} instead`
 }

@@ -1,34 +1,30 @@
 /** Defines `plenum server`. */
 import { defineCommand } from '../../../terminal/command.ts'
-import { GENERATE_ROOT_OPTIONS, INSTALL_OPTIONS, SERVER_OPTIONS, STATUS_OPTIONS } from './options.ts'
+import { GENERATE_ROOT_OPTIONS, INSTALL_OPTIONS, SERVER_OPTIONS } from './options.ts'
 
 export const SERVER_COMMAND = defineCommand({
   name: 'server',
   summary: 'Run the embedded Vault-compatible server without a hub',
   description:
-    'Runs the embedded server with its own data folder, without a hub. Like Vault, it starts sealed and uninitialised: initialise and unseal it through the API. With --dev it runs unsealed in memory and prints a root token, which is NOT SAFE for production. It can replace `vault server`: single-dash flags and HCL or JSON configuration files are supported.',
+    'Runs the embedded server on 127.0.0.1, without a hub. With --data it starts sealed, like Vault: initialise or unseal it through the API. With --dev it runs unsealed in memory and prints a root token. It serves only this machine: for production, install OpenBao or HashiCorp Vault.',
   options: SERVER_OPTIONS,
-  examples: ['plenum server --data ./vault', 'plenum server -config=vault.hcl', 'plenum server -dev'],
+  examples: ['plenum server --data ./vault', 'plenum server --dev'],
   run: async (options, screen) => (await import('./server.ts')).server(options, screen),
   commands: [
     defineCommand({
       name: 'install',
-      summary: 'Install or upgrade a server on this host, under systemd',
+      summary: 'Install an OpenBao or Vault node on this host, under systemd',
       description:
-        "Creates the server's user, CA, certificate, configuration and systemd units, and checks that the server responds over TLS. Shows all changes first, and undoes them if a step fails. With --from, installs a HashiCorp Vault or OpenBao node instead of Plenum's own server. Run it again without options to upgrade: it keeps the keys, data and settings, and restarts the server. Needs root, but no hub.",
+        "Installs the node that `plenum cluster export` describes. Creates the server's user, certificate, configuration and systemd units, and checks that the server responds over TLS. Shows all changes first, and undoes them if a step fails. Run it again without options to upgrade: it keeps the keys, data and settings, and restarts the server. Needs root, but no hub.",
       options: INSTALL_OPTIONS,
-      examples: [
-        'plenum server install --host vault.example.com',
-        'plenum server install --from vault-1.json --dry-run',
-        'plenum server install --yes',
-      ],
+      examples: ['plenum server install --from vault-1.json --dry-run', 'plenum server install --yes'],
       run: async (options, screen) => (await import('./server-install.ts')).install(options, screen),
     }),
     defineCommand({
       name: 'generate-root',
       summary: "Create a root token offline from a server's unseal shares",
       description:
-        "Creates a new root token if you no longer have one. Stop the server first. You need either its unseal shares or the key file created by `plenum up`. Shares are read from a hidden prompt, from files or from stdin. The key file is found automatically. Without --data or --config, the command uses the hub's embedded server. The token is printed once, and the audit devices record its creation.",
+        "Creates a new root token if you no longer have one. Stop the server first. You need either its unseal shares or the key file created by `plenum up`. Shares are read from a hidden prompt, from files or from stdin. The key file is found automatically. Without --data, the command uses the hub's embedded server. The token is printed once, and the audit devices record its creation.",
       options: GENERATE_ROOT_OPTIONS,
       examples: [
         'plenum server generate-root --data ./vault',
@@ -36,19 +32,6 @@ export const SERVER_COMMAND = defineCommand({
         'plenum server generate-root --hub ./hub',
       ],
       run: async (options, screen) => (await import('./server-generate-root.ts')).generateRoot(options, screen),
-    }),
-    defineCommand({
-      name: 'status',
-      summary: "Show a server's seal status, listeners, tokens and audit devices",
-      description:
-        "Shows the status of the server at --address or VAULT_ADDR. Defaults to the hub's server, or to http://127.0.0.1:8200 outside a hub. No token is needed to see whether the server is initialised and sealed. Other details require a token that can read sys/plenum/status. Exit status: 0 unsealed, 2 sealed, 1 unknown.",
-      options: STATUS_OPTIONS,
-      examples: [
-        'plenum server status',
-        'plenum server status --json',
-        'plenum server status -address=https://vault:8200',
-      ],
-      run: async (options, screen) => (await import('./server-status.ts')).serverStatusCommand(options, screen),
     }),
     defineCommand({
       name: 'test',

@@ -7,7 +7,7 @@
 import { type Backend, internalError, router } from '../../logical/index.ts'
 import type { Storage } from '../../storage/index.ts'
 import type { LeaseTtl, TokenStore } from '../../token/index.ts'
-import { createLogin, LOGIN_FIELDS, roleIdOf } from './login.ts'
+import { createLogin, roleIdOf } from './login.ts'
 import { roleExists, roleRoutes } from './role-routes.ts'
 import { RoleStore } from './role-store.ts'
 import { secretIdRoutes } from './secret-id-routes.ts'
@@ -43,7 +43,6 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
 
   return {
     type: 'approle',
-    about: 'Authenticates machines with a role ID and a secret ID.',
     isUnauthenticated: (path) => path === 'login',
     needsSudo: () => false,
     exists: (path) => roleExists(roles, path),
@@ -53,14 +52,10 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
     handle: router([
       {
         pattern: /login/,
-        about: 'Logs in with a role ID and a secret ID.',
-        fields: LOGIN_FIELDS,
         operations: { update: createLogin(roles, secretIds) },
       },
       {
         pattern: /tidy\/secret-id/,
-        about: 'Removes expired secret IDs and their accessors.',
-        fields: {},
         operations: { update: tidy },
       },
       ...roleRoutes({ roles, secretIds, random, leaseTtl }),

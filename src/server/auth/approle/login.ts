@@ -8,7 +8,6 @@
 import { cidrsAllow } from '../../logical/cidr.ts'
 import { stringField } from '../../logical/fields.ts'
 import {
-  type Fields,
   invalidCredentials,
   invalidRequest,
   type JsonObject,
@@ -23,11 +22,6 @@ import type { Role } from './role.ts'
 import type { RoleStore } from './role-store.ts'
 import { checkSubset, type SecretId } from './secret-id.ts'
 import type { FoundSecretId, SecretIdStore } from './secret-id-store.ts'
-
-export const LOGIN_FIELDS: Fields = {
-  role_id: { type: 'string', about: 'The role ID of the role to log in as.' },
-  secret_id: { type: 'string', about: 'A secret ID of the role. Required unless bind_secret_id is false.' },
-}
 
 export function createLogin(
   roles: RoleStore,

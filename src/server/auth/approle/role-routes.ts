@@ -1,8 +1,6 @@
 /** Routes for `role`, `role/:name` and the role's individual settings. */
 import { isGiven, stringField } from '../../logical/fields.ts'
 import {
-  type Field,
-  type Fields,
   invalidRequest,
   type JsonObject,
   LogicalError,
@@ -15,7 +13,7 @@ import {
 } from '../../logical/index.ts'
 import type { LeaseTtl } from '../../token/index.ts'
 import { newUuid } from '../../logical/uuid.ts'
-import { changeRole, newRole, type Role, ROLE_FIELDS, showDeprecated, showRole } from './role.ts'
+import { changeRole, newRole, type Role, showDeprecated, showRole } from './role.ts'
 import type { RoleStore } from './role-store.ts'
 import type { SecretIdStore } from './secret-id-store.ts'
 
@@ -28,8 +26,6 @@ export interface RoleRoutesOptions {
 
 const KEY_BYTES = 32
 const MAX_NAME = 4096
-
-export const ROLE_NAME: Field = { type: 'string', in: 'path', about: 'The role name (case-insensitive).' }
 
 const ROLE_PATH = new RegExp(`^role/(${NAME})$`)
 
@@ -86,8 +82,6 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   function settingRoute([path, setting]: readonly [string, Setting]): Route {
     return {
       pattern: new RegExp(`role/(?<role_name>${NAME})/${path}`),
-      about: `Reads or sets the role's ${setting.missing} setting. Delete resets it to the default.`,
-      fields: { role_name: ROLE_NAME, ...roleFields(setting.fields) },
       operations: {
         read: read(setting.show, setting.warnings),
         update: ({ data }, parameters) => {
@@ -107,14 +101,10 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
   return [
     {
       pattern: /role\/?/,
-      about: 'Lists all role names.',
-      fields: {},
       operations: { list: () => ({ kind: 'list', keys: roles.all().map(({ name }) => name) }) },
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})`),
-      about: 'Manages a role: its login requirements and token settings.',
-      fields: { role_name: ROLE_NAME, ...ROLE_FIELDS },
       operations: {
         read: read(showRole),
         update: write,
@@ -127,8 +117,6 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     },
     {
       pattern: new RegExp(`role/(?<role_name>${NAME})/role-id`),
-      about: "Reads or sets a role's role ID.",
-      fields: { role_name: ROLE_NAME, ...roleFields(['role_id']) },
       operations: {
         read: read(({ roleId }) => ({ role_id: roleId })),
         update: ({ data }, parameters) => {
@@ -141,10 +129,6 @@ export function roleRoutes({ roles, secretIds, random, leaseTtl }: RoleRoutesOpt
     },
     ...Object.entries(SETTINGS).map(settingRoute),
   ]
-}
-
-function roleFields(names: readonly string[]): Fields {
-  return Object.fromEntries(Object.entries(ROLE_FIELDS).filter(([name]) => names.includes(name)))
 }
 
 /** A role setting that has its own API path. */

@@ -1,7 +1,6 @@
 /** Routes for `role/:name/secret-id` and related paths, which create, look up and destroy secret IDs. */
 import { stringField } from '../../logical/fields.ts'
 import {
-  type Field,
   internalError,
   invalidRequest,
   LogicalError,
@@ -13,8 +12,8 @@ import {
 } from '../../logical/index.ts'
 import { newUuid } from '../../logical/uuid.ts'
 import type { Role } from './role.ts'
-import { ROLE_NAME, roleName, type RoleRoutesOptions } from './role-routes.ts'
-import { planSecretId, SECRET_ID_FIELDS, showSecretId } from './secret-id.ts'
+import { roleName, type RoleRoutesOptions } from './role-routes.ts'
+import { planSecretId, showSecretId } from './secret-id.ts'
 import type { FoundSecretId } from './secret-id-store.ts'
 
 export interface SecretIdRoutesOptions extends RoleRoutesOptions {
@@ -22,10 +21,6 @@ export interface SecretIdRoutesOptions extends RoleRoutesOptions {
 }
 
 const MAX_SECRET_ID = 4096
-
-/** Also accepted in the query string, because a DELETE request has no body. */
-const SECRET_ID: Field = { type: 'string', in: 'both', about: 'The secret ID.' }
-const ACCESSOR: Field = { type: 'string', in: 'both', about: 'The accessor that was returned with the secret ID.' }
 
 export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: SecretIdRoutesOptions): Route[] {
   function findRole(parameters: PathParameters, missing: (text: string) => LogicalError): Role {
@@ -82,8 +77,6 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
   return [
     {
       pattern: below('secret-id/?'),
-      about: 'Generates a secret ID for the role, or lists the accessors of its secret IDs.',
-      fields: { role_name: ROLE_NAME, ...SECRET_ID_FIELDS },
       operations: {
         list: async (_, parameters) => ({
           kind: 'list',
@@ -94,12 +87,6 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     },
     {
       pattern: below('custom-secret-id'),
-      about: 'Registers a caller-supplied secret ID for the role.',
-      fields: {
-        role_name: ROLE_NAME,
-        secret_id: { type: 'string', about: 'The secret ID (at most 4096 bytes).' },
-        ...SECRET_ID_FIELDS,
-      },
       operations: {
         update: (request, parameters) => {
           const text = required(request, 'secret_id')
@@ -111,8 +98,6 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     },
     {
       pattern: below('secret-id/lookup'),
-      about: 'Returns the properties of a secret ID.',
-      fields: { role_name: ROLE_NAME, secret_id: SECRET_ID },
       operations: {
         update: (request, parameters) => {
           const found = findByText(request, parameters)
@@ -122,20 +107,14 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     },
     {
       pattern: below('secret-id/destroy'),
-      about: 'Destroys a secret ID.',
-      fields: { role_name: ROLE_NAME, secret_id: SECRET_ID },
       operations: { update: destroyByText, delete: destroyByText },
     },
     {
       pattern: below('secret-id-accessor/lookup'),
-      about: 'Returns the properties of a secret ID, given its accessor.',
-      fields: { role_name: ROLE_NAME, secret_id_accessor: ACCESSOR },
       operations: { update: lookupByAccessor },
     },
     {
       pattern: below('secret-id-accessor/destroy'),
-      about: 'Destroys a secret ID, given its accessor.',
-      fields: { role_name: ROLE_NAME, secret_id_accessor: ACCESSOR },
       operations: { update: destroyByAccessor, delete: destroyByAccessor },
     },
   ]

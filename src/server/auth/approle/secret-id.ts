@@ -11,7 +11,7 @@
 import { cidrsWithin, parseCidrs } from '../../logical/cidr.ts'
 import { formatInstant, ZERO_INSTANT } from '../../logical/duration.ts'
 import { durationField, intField, stringField, stringListField } from '../../logical/fields.ts'
-import { type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
+import { invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { AppRoleRecordError, type Role } from './role.ts'
 
 export interface SecretId {
@@ -30,25 +30,6 @@ export interface SecretId {
 }
 
 const VERSION = 1
-
-/** The request fields that `planSecretId` accepts. */
-export const SECRET_ID_FIELDS: Fields = {
-  metadata: {
-    type: 'string',
-    about: 'Metadata to attach to tokens issued with this secret ID, as a JSON-encoded object of strings.',
-  },
-  cidr_list: {
-    type: 'list',
-    about: "CIDR blocks allowed to log in with this secret ID. Must be a subset of the role's secret_id_bound_cidrs.",
-  },
-  token_bound_cidrs: {
-    type: 'list',
-    about:
-      "CIDR blocks allowed to use tokens issued with this secret ID. Must be a subset of the role's token_bound_cidrs.",
-  },
-  num_uses: { type: 'int', about: "Number of logins allowed with this secret ID. Cannot exceed the role's limit." },
-  ttl: { type: 'duration', about: "How long this secret ID is valid. Cannot exceed the role's limit." },
-}
 
 /** Builds a secret ID record from a request. @throws {LogicalError} 400 if the role does not allow the request */
 export function planSecretId(

@@ -35,7 +35,6 @@ const ROOT: TokenEntry = {
 }
 const SURROUNDINGS = {
   policyExists: (name: string) => name !== 'ghost',
-  roleNamed: () => undefined,
   leaseTtl: { default: 2_764_800, max: 2_764_800 },
   now: 0,
 }
@@ -81,7 +80,6 @@ describe('rejected requests, with Vault’s error messages', () => {
   refuse('ttl must be positive', { ttl: '-1h' })
   refuse('explicit_max_ttl must be positive', { explicit_max_ttl: -1 })
   refuse('period must be positive', { period: -1 })
-  refuse('unknown role absent', {}, { roleName: 'absent' })
   refuse("'entity_alias' is only allowed in combination with token role", { entity_alias: 'bob' })
 
   it('reports the first failure, in the order that Vault checks', () => {

@@ -10,7 +10,7 @@ import type { Storage } from '../../storage/index.ts'
 import { type LeaseTtl, sanitizePolicies, type TokenStore } from '../../token/index.ts'
 import { createLogin } from './login.ts'
 import { PASSWORD_COST, type PasswordCost } from './password.ts'
-import { userExists, USERNAME, userRoutes } from './user-routes.ts'
+import { userExists, userRoutes } from './user-routes.ts'
 import { UserStore } from './user-store.ts'
 
 export interface UserpassOptions {
@@ -43,7 +43,6 @@ export function createUserpass(options: UserpassOptions): Backend {
 
   return {
     type: 'userpass',
-    about: 'Authenticates users with a username and a password.',
     isUnauthenticated: (path) => path.startsWith('login/'),
     needsSudo: () => false,
     exists: (path) => userExists(users, path),
@@ -51,8 +50,6 @@ export function createUserpass(options: UserpassOptions): Backend {
     handle: router([
       {
         pattern: new RegExp(`login/(?<username>${NAME})`),
-        about: 'Logs in with a username and a password.',
-        fields: { username: USERNAME, password: { type: 'string', about: "The user's password." } },
         operations: { update: createLogin(users, cost) },
       },
       ...userRoutes({ users, random, cost }),

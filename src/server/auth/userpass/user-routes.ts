@@ -6,14 +6,13 @@ import {
   type JsonObject,
   LogicalError,
   type LogicalRequest,
-  type Field,
   type LogicalResponse,
   NAME,
   type PathParameters,
   type Route,
 } from '../../logical/index.ts'
 import { hashPassword, type HashedPassword, type PasswordCost } from './password.ts'
-import { changeUser, newUser, POLICY_FIELDS, showUser, type User, USER_FIELDS } from './user.ts'
+import { changeUser, newUser, showUser, type User } from './user.ts'
 import type { UserStore } from './user-store.ts'
 
 export interface UserRoutesOptions {
@@ -27,14 +26,6 @@ export interface UserRoutesOptions {
  * passwords are also valid in Vault.
  */
 const MAX_PASSWORD_BYTES = 72
-
-export const USERNAME: Field = {
-  type: 'string',
-  in: 'path',
-  about: 'The username (case-insensitive).',
-}
-const PASSWORD: Field = { type: 'string', about: 'The password (at most 72 bytes).' }
-const PASSWORD_HASH: Field = { type: 'string', about: 'Not supported by this server: use password instead.' }
 
 const USER_PATH = new RegExp(`^users/(${NAME})$`)
 
@@ -88,14 +79,10 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
   return [
     {
       pattern: /users\/?/,
-      about: 'Lists all usernames.',
-      fields: {},
       operations: { list: () => ({ kind: 'list', keys: users.names() }) },
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})`),
-      about: "Manages a user's password and token settings.",
-      fields: { username: USERNAME, password: PASSWORD, password_hash: PASSWORD_HASH, ...USER_FIELDS },
       operations: {
         read: (_, parameters) => {
           const user = users.get(userName(parameters))
@@ -110,14 +97,10 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})/password`),
-      about: "Changes a user's password.",
-      fields: { username: USERNAME, password: PASSWORD, password_hash: PASSWORD_HASH },
       operations: { update: writePassword },
     },
     {
       pattern: new RegExp(`users/(?<username>${NAME})/policies`),
-      about: "Changes the policies attached to a user's tokens.",
-      fields: { username: USERNAME, ...POLICY_FIELDS },
       operations: { update: writePolicies },
     },
   ]

@@ -4,17 +4,15 @@
  *     user/<name>   { "version": 1, "name", "password": { "n", "r", "p", "salt": <base64>, "hash": <base64> },
  *                     "token": { policies, ttl, ... }, "deprecated": { "policies", "ttl", ... } }
  */
-import type { Fields, JsonObject } from '../../logical/index.ts'
+import type { JsonObject } from '../../logical/index.ts'
 import {
   DEFAULT_TOKEN_SETTINGS,
-  oldNameFields,
   type OldNames,
   type OldNamesUsed,
   oldNamesUsed,
   readTokenSettings,
   showOldNames,
   showTokenSettings,
-  TOKEN_FIELDS,
   type TokenSettings,
   underNewNames,
 } from '../../token/index.ts'
@@ -41,13 +39,6 @@ const OLD_NAMES: OldNames<OldName> = {
   bound_cidrs: 'token_bound_cidrs',
 }
 const VERSION = 1
-
-/** The request fields that `changeUser` accepts. */
-export const USER_FIELDS: Fields = { ...TOKEN_FIELDS, ...oldNameFields(OLD_NAMES) }
-/** The subset of `USER_FIELDS` that sets policies. */
-export const POLICY_FIELDS: Fields = Object.fromEntries(
-  Object.entries(USER_FIELDS).filter(([name]) => name === 'token_policies' || name === 'policies'),
-)
 
 export function newUser(name: string, password: HashedPassword): User {
   return {

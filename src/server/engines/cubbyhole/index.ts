@@ -14,7 +14,6 @@ import {
   isKeyPath,
   type LogicalRequest,
   type LogicalResponse,
-  type PathShape,
   permissionDenied,
   type TokenEntry,
   unsupportedOperation,
@@ -32,19 +31,6 @@ interface CubbyholeOptions {
    */
   readonly changeIfActive: (owner: TokenEntry, change: () => Promise<void>) => Promise<void>
 }
-
-/** Used only to generate help. `handle` dispatches the operations itself. */
-const ROUTES: readonly PathShape[] = [
-  {
-    pattern: /(?<path>.*)/,
-    about: "A secret in the calling token's cubbyhole. It can have any fields.",
-    arbitrary: true,
-    fields: {
-      path: { type: 'string', in: 'path', about: 'The path of the secret, or of the folder to list.' },
-    },
-    operations: { read: true, list: true, create: true, update: true, delete: true },
-  },
-]
 
 export function createCubbyhole({ storage, now, changeIfActive }: CubbyholeOptions): Backend {
   const entriesOf = ({ id }: TokenEntry): MarkedEntries =>
@@ -90,7 +76,6 @@ export function createCubbyhole({ storage, now, changeIfActive }: CubbyholeOptio
 
   return {
     type: 'cubbyhole',
-    about: 'Private secret storage for each token. Deleted when the token expires or is revoked.',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path, caller) {
@@ -103,7 +88,7 @@ export function createCubbyhole({ storage, now, changeIfActive }: CubbyholeOptio
         throw error
       }
     },
-    handle: Object.assign(handle, { routes: ROUTES }),
+    handle,
   }
 }
 

@@ -20,8 +20,6 @@ import {
   LogicalError,
   type LogicalRequest,
   type LogicalResponse,
-  PAGE_FIELDS,
-  type PathShape,
   unsupportedOperation,
   upgrading,
 } from '../../logical/index.ts'
@@ -36,21 +34,6 @@ interface Kv1Options {
   readonly now: () => number
 }
 
-/** Used only to generate help. `perform` dispatches the operations itself. */
-const ROUTES: readonly PathShape[] = [
-  {
-    pattern: /(?<path>.*)/,
-    about:
-      'A secret with any fields. A `ttl` or `lease` field is returned to clients as a hint for how long to cache the secret.',
-    arbitrary: true,
-    fields: {
-      path: { type: 'string', in: 'path', about: 'The path of the secret, or of the folder to list.' },
-      ...PAGE_FIELDS,
-    },
-    operations: { read: true, list: true, scan: true, create: true, update: true, delete: true },
-  },
-]
-
 export function createKv1({ storage, now }: Kv1Options): Backend {
   const secrets = new SecretStore(storage, now)
   let retired = false
@@ -61,7 +44,6 @@ export function createKv1({ storage, now }: Kv1Options): Backend {
 
   return {
     type: 'kv',
-    about: 'Stores unversioned secrets (KV version 1). Each write replaces the previous value.',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path) {
@@ -74,7 +56,7 @@ export function createKv1({ storage, now }: Kv1Options): Backend {
         throw error
       }
     },
-    handle: Object.assign(handle, { routes: ROUTES }),
+    handle,
     async retire() {
       retired = true
       await secrets.settled()

@@ -1,13 +1,8 @@
 /** The `config` endpoint: mount-wide settings. */
-import type { Description, LogicalRequest, LogicalResponse } from '../../logical/index.ts'
+import type { LogicalRequest, LogicalResponse } from '../../logical/index.ts'
 import { configResponse } from './responses.ts'
 import type { Engine, Operations } from './operations.ts'
-import { SETTING_FIELDS, settingsParameter } from './settings.ts'
-
-export const CONFIG: Description = {
-  about: 'Reads or updates the mount-wide settings. Each key can also have settings in its metadata.',
-  fields: SETTING_FIELDS,
-}
+import { settingsParameter } from './settings.ts'
 
 export function configOperations(engine: Engine): Operations {
   return {

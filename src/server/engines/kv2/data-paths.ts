@@ -6,52 +6,14 @@
  */
 import { JsonLimitError, type JsonObject, parseJson, RawJson, stringifyJson } from '../../../base/json/index.ts'
 import { intField, objectField } from '../../logical/fields.ts'
-import {
-  type Description,
-  type Field,
-  invalidRequest,
-  LogicalError,
-  type LogicalRequest,
-  type LogicalResponse,
-} from '../../logical/index.ts'
+import { invalidRequest, LogicalError, type LogicalRequest, type LogicalResponse } from '../../logical/index.ts'
 import { object, versionResponse } from './responses.ts'
 import { attributed, authorOf } from './attribution.ts'
-import { type Engine, KEY_PATH, type Operations } from './operations.ts'
+import type { Engine, Operations } from './operations.ts'
 import type { KeyState } from './key-store.ts'
 import { isObject, mergeObject, subkeysOf } from './merge-patch.ts'
 import { casParameter, versionParameter } from './parameters.ts'
 import { addVersion, type CasResult, checkCas, type KeyMetadata, softDelete, versionState } from './versions.ts'
-
-const VERSION: Field = {
-  type: 'int',
-  in: 'query',
-  about: 'The version to read. Omit it or pass 0 for the latest version.',
-}
-
-export const DATA: Description = {
-  about: 'Reads, writes or deletes a secret. Each write creates a new version.',
-  fields: {
-    path: KEY_PATH,
-    version: VERSION,
-    data: {
-      type: 'map',
-      about: 'The secret data, as an object. In a patch, only the fields to change, with null to remove a field.',
-    },
-    options: {
-      type: 'map',
-      about: 'Write options. Set `cas` to the expected current version, or to 0 if the secret must not exist yet.',
-    },
-  },
-}
-
-export const SUBKEYS: Description = {
-  about: "Returns a secret's field names without their values.",
-  fields: {
-    path: KEY_PATH,
-    version: VERSION,
-    depth: { type: 'int', in: 'query', about: 'Number of nesting levels to return. 0 returns all levels.' },
-  },
-}
 
 /**
  * The maximum size of a patched secret. It equals the request size limit, so that repeated patches cannot build a

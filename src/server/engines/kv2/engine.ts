@@ -7,26 +7,22 @@
  */
 import {
   type Backend,
-  declaredNames,
-  type Description,
   invalidRequest,
   type LogicalRequest,
   type LogicalResponse,
   type Operation,
-  parameterWarnings,
   unsupportedOperation,
-  appendWarnings,
 } from '../../logical/index.ts'
 import { type Storage, StorageKeyError, inSlices } from '../../storage/index.ts'
-import { CONFIG, configOperations } from './config-path.ts'
-import { DATA, dataOperations, SUBKEYS, subkeysOperations } from './data-paths.ts'
+import { configOperations } from './config-path.ts'
+import { dataOperations, subkeysOperations } from './data-paths.ts'
 import { KeyStore } from './key-store.ts'
-import { DETAILED_METADATA, detailedMetadataOperations, METADATA, metadataOperations } from './metadata-paths.ts'
+import { detailedMetadataOperations, metadataOperations } from './metadata-paths.ts'
 import { MountConfigStore } from './mount-config.ts'
 import type { Engine, Operations } from './operations.ts'
 import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import { type Unversioned, Upgrade } from './upgrade.ts'
-import { DELETE, deleteOperations, DESTROY, destroyOperations, UNDELETE, undeleteOperations } from './version-paths.ts'
+import { deleteOperations, destroyOperations, undeleteOperations } from './version-paths.ts'
 
 interface Kv2Options {
   /** The mount's own storage view. */
@@ -53,21 +49,21 @@ const WITH_EXISTENCE_CHECK: ReadonlySet<string> = new Set(['data', 'metadata'])
 export function createKv2(options: Kv2Options): Backend {
   const engine = createEngine(options)
   const upgrade = new Upgrade(engine, options.unversioned ?? NOTHING)
-  const prefixes: ReadonlyMap<string, Section> = new Map([
-    ['data', section(DATA, dataOperations(engine))],
-    ['metadata', section(METADATA, metadataOperations(engine))],
-    ['detailed-metadata', section(DETAILED_METADATA, detailedMetadataOperations(engine))],
-    ['delete', section(DELETE, deleteOperations(engine))],
-    ['undelete', section(UNDELETE, undeleteOperations(engine))],
-    ['destroy', section(DESTROY, destroyOperations(engine))],
-    ['subkeys', section(SUBKEYS, subkeysOperations(engine))],
+  const prefixes: ReadonlyMap<string, Operations> = new Map([
+    ['data', dataOperations(engine)],
+    ['metadata', metadataOperations(engine)],
+    ['detailed-metadata', detailedMetadataOperations(engine)],
+    ['delete', deleteOperations(engine)],
+    ['undelete', undeleteOperations(engine)],
+    ['destroy', destroyOperations(engine)],
+    ['subkeys', subkeysOperations(engine)],
   ])
-  const config = section(CONFIG, configOperations(engine))
+  const config = configOperations(engine)
 
   const route = (request: LogicalRequest): LogicalResponse | Promise<LogicalResponse> => {
     const { path } = request
     const slash = path.indexOf('/')
-    if (slash === -1) return path === 'config' ? run(config, request, undefined) : invalidPath(request)
+    if (slash === -1) return path === 'config' ? run(config, request, '') : invalidPath(request)
     const found = prefixes.get(path.slice(0, slash))
     return found === undefined ? invalidPath(request) : run(found, request, path.slice(slash + 1))
   }
@@ -82,14 +78,8 @@ export function createKv2(options: Kv2Options): Backend {
     }
   }
 
-  const routes = [
-    { pattern: /config/, ...config },
-    ...Array.from(prefixes, ([prefix, found]) => ({ pattern: new RegExp(`${prefix}/(?<path>.*)`), ...found })),
-  ]
-
   return {
     type: 'kv',
-    about: 'Stores versioned secrets with settings and metadata (KV version 2).',
     isUnauthenticated: () => false,
     needsSudo: () => false,
     exists(path) {
@@ -104,18 +94,9 @@ export function createKv2(options: Kv2Options): Backend {
         throw error
       }
     },
-    handle: Object.assign(handle, { routes }),
+    handle,
     takeOver: () => upgrade.run(),
   }
-}
-
-interface Section extends Description {
-  readonly operations: Operations
-  readonly declared: ReadonlySet<string>
-}
-
-function section(description: Description, operations: Operations): Section {
-  return { ...description, operations, declared: declaredNames(description) ?? new Set() }
 }
 
 /** Reports a path that the storage rejects (too long or unsafe) as a client error. */
@@ -144,11 +125,11 @@ function createEngine({ storage, now }: Kv2Options): Engine {
   }
 }
 
-/** `path` is `undefined` for `config`, which has no path parameter. */
+/** `path` is empty for `config`, which has no path parameter. */
 function run(
-  { operations, declared }: Section,
+  operations: Operations,
   request: LogicalRequest,
-  path: string | undefined,
+  path: string,
 ): LogicalResponse | Promise<LogicalResponse> {
   const operation = request.operation === 'create' ? 'update' : request.operation
   const handler = operations[operation]
@@ -156,7 +137,7 @@ function run(
   if ((operation === 'update' || operation === 'patch') && request.path.endsWith('/')) {
     throw invalidRequest("cannot write to a path ending in '/'")
   }
-  return appendWarnings(handler(request, path ?? ''), parameterWarnings(request, declared, { path }))
+  return handler(request, path)
 }
 
 /**

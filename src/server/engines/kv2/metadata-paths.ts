@@ -5,36 +5,15 @@
 import { parseJson, RawJson } from '../../../base/json/index.ts'
 import { objectField } from '../../logical/fields.ts'
 import { pageFields } from '../../logical/paging.ts'
-import {
-  type Description,
-  type JsonObject,
-  type LogicalRequest,
-  type LogicalResponse,
-  PAGE_FIELDS,
-} from '../../logical/index.ts'
+import type { JsonObject, LogicalRequest, LogicalResponse } from '../../logical/index.ts'
 import { scanPage, inSlices } from '../../storage/index.ts'
 import { keyResponse, object } from './responses.ts'
 import { parseCustomMetadata, patchCustomMetadata } from './custom-metadata.ts'
-import { type Engine, KEY_PATH, type Operations } from './operations.ts'
-import { casWarnings, clearedSettings, SETTING_FIELDS, settingsParameter } from './settings.ts'
+import type { Engine, Operations } from './operations.ts'
+import { casWarnings, clearedSettings, settingsParameter } from './settings.ts'
 import { changeSettings, type KeySettings } from './versions.ts'
 
 const CUSTOM_METADATA = 'custom_metadata'
-
-export const METADATA: Description = {
-  about: "Reads or updates a key's metadata and settings. Delete removes the key and all its versions.",
-  fields: {
-    path: KEY_PATH,
-    ...PAGE_FIELDS,
-    ...SETTING_FIELDS,
-    custom_metadata: { type: 'map', about: 'Custom key-value pairs (strings) to store with the key.' },
-  },
-}
-
-export const DETAILED_METADATA: Description = {
-  about: 'Lists the keys in a folder with their metadata.',
-  fields: { path: KEY_PATH, ...PAGE_FIELDS },
-}
 
 export function metadataOperations(engine: Engine): Operations {
   return {

@@ -1,5 +1,5 @@
 /** Types shared by the operation handlers of all API prefixes. */
-import type { Field, LogicalRequest, LogicalResponse, Operation } from '../../logical/index.ts'
+import type { LogicalRequest, LogicalResponse, Operation } from '../../logical/index.ts'
 import type { KeyStore } from './key-store.ts'
 import type { MountConfigStore } from './mount-config.ts'
 import type { KeyMetadata, Transition } from './versions.ts'
@@ -9,13 +9,6 @@ type OperationHandler = (request: LogicalRequest, path: string) => LogicalRespon
 
 /** The handlers for one API prefix, such as `data/`. The `update` handler also serves `create`. */
 export type Operations = Readonly<Partial<Record<Exclude<Operation, 'create'>, OperationHandler>>>
-
-/** The `path` parameter, which every KV endpoint has except `config`. */
-export const KEY_PATH: Field = {
-  type: 'string',
-  in: 'path',
-  about: 'The path of the key, or of the folder to list.',
-}
 
 export type ChangeVersions = (meta: KeyMetadata, now: number) => Transition
 

@@ -173,17 +173,6 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         expect(await kv.refused('update', 'delete/a/', { versions: [1] })).toBe(text)
         expect(await kv.get('delete', 'data/a/')).toBe('none')
       })
-
-      it('warns about unused body fields', async () => {
-        const kv = open()
-        const response = await kv.ask('update', 'data/a', { data: {}, z: 1, b: 2, path: 'x' })
-        expect(response.kind === 'data' && response.warnings).toEqual([
-          'Endpoint ignored these unrecognized parameters: [b z]',
-          "Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [path]",
-        ])
-        const read = await kv.ask('read', 'data/a', { version: '1' })
-        expect(read.kind === 'data' && (read.warnings ?? [])).toEqual([])
-      })
     })
 
     describe('version retention and expiry', () => {

@@ -1,20 +1,7 @@
 /** Parses the settings that mounts and keys have in common. Only the fields present in the request are returned. */
 import { boolField, intField, signedDurationField } from '../../logical/fields.ts'
-import { type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
+import { invalidRequest, type JsonObject } from '../../logical/index.ts'
 import type { MountConfig } from './versions.ts'
-
-export const SETTING_FIELDS: Fields = {
-  max_versions: {
-    type: 'int',
-    about: "Number of versions to keep. 0 uses the mount's setting, which defaults to 10.",
-  },
-  cas_required: { type: 'bool', about: 'Whether every write must use check-and-set (`cas`).' },
-  delete_version_after: {
-    type: 'duration',
-    about:
-      'How long until a version is automatically deleted. 0 sets no limit. On the mount, a negative value disables automatic deletion for all keys.',
-  },
-}
 
 const MAX_UINT32 = 4_294_967_295
 /** Vault stores durations as 64-bit nanoseconds. */

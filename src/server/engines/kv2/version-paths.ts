@@ -2,23 +2,11 @@
  * The `delete/`, `undelete/` and `destroy/` endpoints, which act on specific versions. Missing keys and versions are
  * ignored.
  */
-import { type Description, invalidRequest } from '../../logical/index.ts'
+import { invalidRequest } from '../../logical/index.ts'
 import { attributed } from './attribution.ts'
-import { type ChangeVersions, type Engine, KEY_PATH, type Operations } from './operations.ts'
+import type { ChangeVersions, Engine, Operations } from './operations.ts'
 import { versionsParameter } from './parameters.ts'
 import { destroy, softDelete, undelete } from './versions.ts'
-
-const FIELDS: Description['fields'] = {
-  path: KEY_PATH,
-  versions: { type: 'int-list', about: 'The version numbers to operate on.' },
-}
-
-export const DELETE: Description = {
-  about: 'Soft-deletes versions. They can be restored with undelete.',
-  fields: FIELDS,
-}
-export const UNDELETE: Description = { about: 'Restores deleted versions.', fields: FIELDS }
-export const DESTROY: Description = { about: 'Permanently destroys versions.', fields: FIELDS }
 
 export function deleteOperations(engine: Engine): Operations {
   return onVersions(engine, 'No version number provided', (versions) => (meta, now) => softDelete(meta, versions, now))

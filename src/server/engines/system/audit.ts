@@ -1,6 +1,5 @@
 /** `sys/audit` and `sys/audit-hash`. */
 import {
-  type Field,
   invalidRequest,
   type JsonObject,
   type LogicalRequest,
@@ -10,14 +9,10 @@ import {
 import { boolField, objectField, stringField } from '../../logical/fields.ts'
 import type { AuditPort } from './host.ts'
 
-const PATH: Field = { type: 'string', in: 'path', about: 'The path that the audit device is enabled at.' }
-
 export function auditRoutes(audit: AuditPort): Route[] {
   return [
     {
       pattern: /audit\/?/,
-      about: 'Lists the enabled audit devices.',
-      fields: {},
       operations: {
         read: () => ({
           kind: 'data',
@@ -34,14 +29,6 @@ export function auditRoutes(audit: AuditPort): Route[] {
     },
     {
       pattern: /audit\/(?<path>.+?)\/?/,
-      about: 'Enables or disables an audit device.',
-      fields: {
-        path: PATH,
-        type: { type: 'string', about: 'The device type: `file`, `socket` or `syslog`.' },
-        description: { type: 'string', about: 'A human-readable description.' },
-        options: { type: 'map', about: 'Options specific to the device type.' },
-        local: { type: 'bool', about: 'Stored, but has no effect because this server does not run in a cluster.' },
-      },
       operations: {
         update: (request, { path = '' }) => enable(audit, `${path}/`, request),
         delete: async (_, { path = '' }) => {
@@ -52,8 +39,6 @@ export function auditRoutes(audit: AuditPort): Route[] {
     },
     {
       pattern: /audit-hash\/(?<path>.+?)\/?/,
-      about: "Hashes a string the way it would appear in the device's audit log.",
-      fields: { path: PATH, input: { type: 'string', about: 'The string to hash.' } },
       operations: {
         update: ({ data }, { path = '' }) => {
           const input = stringField(data, 'input') ?? ''
@@ -73,5 +58,6 @@ async function enable(audit: AuditPort, path: string, { data }: LogicalRequest):
   const options = Object.fromEntries(Object.keys(given).map((name) => [name, stringField(given, name) ?? '']))
   const local = boolField(data, 'local') ?? false
   const description = stringField(data, 'description') ?? ''
-  return { kind: 'none', warnings: await audit.enable({ path, type, description, options, local }) }
+  await audit.enable({ path, type, description, options, local })
+  return { kind: 'none' }
 }

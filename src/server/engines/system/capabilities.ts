@@ -1,7 +1,5 @@
 /** Routes for `sys/capabilities`, `sys/capabilities-self` and `sys/capabilities-accessor`. */
 import {
-  type Field,
-  type Fields,
   invalidRequest,
   type JsonObject,
   LogicalError,
@@ -14,49 +12,23 @@ import {
 import { stringField, stringListField } from '../../logical/fields.ts'
 import type { SystemHost } from './host.ts'
 
-const TOKEN: Field = { type: 'string', about: 'The token to check.' }
-const ACCESSOR: Field = { type: 'string', about: 'The accessor of the token to check.' }
-const PATHS: Fields = {
-  paths: { type: 'list', about: 'The paths to check.' },
-  path: { type: 'list', about: 'Deprecated: use paths.', deprecated: true },
-}
-
 export function capabilityRoutes(host: SystemHost): Route[] {
-  const route = (
-    name: string,
-    of: { readonly about: string; readonly fields: Fields },
-    find: (request: LogicalRequest) => TokenEntry,
-  ): Route => ({
+  const route = (name: string, find: (request: LogicalRequest) => TokenEntry): Route => ({
     pattern: new RegExp(name),
-    about: of.about,
-    fields: { ...of.fields, ...PATHS },
     operations: { update: (request) => answer(host, request, find(request)) },
   })
   return [
-    route(
-      'capabilities-self',
-      { about: "Returns the calling token's capabilities on the given paths.", fields: {} },
-      ({ caller }) => {
-        if (caller === undefined) throw permissionDenied()
-        return caller
-      },
-    ),
-    route(
-      'capabilities',
-      { about: "Returns a token's capabilities on the given paths.", fields: { token: TOKEN } },
-      ({ data }) => {
-        const text = stringField(data, 'token') ?? ''
-        if (text === '') throw invalidRequest('no token found')
-        return known(host.tokenByText(text), 'invalid token')
-      },
-    ),
-    route(
-      'capabilities-accessor',
-      {
-        about: "Looks up a token by its accessor and returns the token's capabilities on the given paths.",
-        fields: { accessor: ACCESSOR },
-      },
-      ({ data }) => known(host.tokenByAccessor(stringField(data, 'accessor') ?? ''), 'invalid accessor'),
+    route('capabilities-self', ({ caller }) => {
+      if (caller === undefined) throw permissionDenied()
+      return caller
+    }),
+    route('capabilities', ({ data }) => {
+      const text = stringField(data, 'token') ?? ''
+      if (text === '') throw invalidRequest('no token found')
+      return known(host.tokenByText(text), 'invalid token')
+    }),
+    route('capabilities-accessor', ({ data }) =>
+      known(host.tokenByAccessor(stringField(data, 'accessor') ?? ''), 'invalid accessor'),
     ),
   ]
 }

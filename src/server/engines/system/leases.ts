@@ -3,7 +3,6 @@
  * the same checks as its `sys/leases` path (security statement S17). Leases are implemented in `token/leases.ts`.
  */
 import {
-  type Field,
   invalidRequest,
   type JsonObject,
   type LogicalRequest,
@@ -20,53 +19,32 @@ import type { LeasePort, SystemHost } from './host.ts'
 export const LEASE_SUDO: RegExp =
   /^(?:leases(?:\/count)?|leases\/lookup\/.*|(?:leases\/)?revoke-(?:prefix|force)(?:\/.*)?)$/
 
-const LEASE_ID: Field = { type: 'string', about: 'The lease ID.' }
-const URL_LEASE_ID: Field = { type: 'string', in: 'path', about: 'The lease ID. Takes precedence over lease_id.' }
-const PREFIX: Field = {
-  type: 'string',
-  in: 'path',
-  about: 'The path that created the leases, or a prefix of that path.',
-}
-const TYPE: Field = { type: 'string', in: 'query', about: 'The lease type. Only `irrevocable` is supported.' }
-
 export function leaseRoutes({ leases, now }: SystemHost): Route[] {
   return [
     {
       pattern: /leases/,
-      about: 'Lists the leases that could not be revoked.',
-      fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { leases: [] }) },
     },
     {
       pattern: /leases\/count/,
-      about: 'Counts the leases that could not be revoked.',
-      fields: { type: TYPE },
       operations: { read: (request) => irrevocable(request, { counts: {} }) },
     },
     {
       pattern: /leases\/lookup/,
-      about: 'Returns the properties of a lease.',
-      fields: { lease_id: LEASE_ID },
       operations: { update: (request) => lookup(leases, request, now()) },
     },
     {
       pattern: /leases\/lookup\/(?<prefix>.*)/,
-      about: 'Lists the leases under a path.',
-      fields: { prefix: PREFIX },
       operations: {
         list: async (_, { prefix = '' }) => ({ kind: 'list', keys: await leases.namesBelow(prefix) }),
       },
     },
     {
       pattern: /(?:leases\/)?renew(?:\/(?<url_lease_id>.+))?/,
-      about: 'Renews a lease. The lease of a token cannot be renewed here. Use auth/token instead.',
-      fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: { update: (request, parameters) => renew(leases, leaseId(request, parameters)) },
     },
     {
       pattern: /(?:leases\/)?revoke(?:\/(?<url_lease_id>.+))?/,
-      about: 'Revokes a lease and its token.',
-      fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: {
         update: async (request, parameters) => {
           await leases.revoke(leaseId(request, parameters))
@@ -78,8 +56,6 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
       // In Vault, `revoke-force` drops a lease even if the lease's backend fails to revoke it. Such a failure cannot
       // happen on this server, so `revoke-force` behaves the same as `revoke-prefix`.
       pattern: /(?:leases\/)?revoke-(?:prefix|force)\/(?<prefix>.+?)\/?/,
-      about: 'Revokes all leases under a path.',
-      fields: { prefix: PREFIX },
       operations: {
         update: async (_, { prefix = '' }) => {
           await leases.revokeBelow(prefix)
@@ -89,8 +65,6 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /leases\/tidy/,
-      about: 'Cleans up records left by expired or revoked leases.',
-      fields: {},
       operations: {
         update: async () => {
           await leases.tidy()

@@ -6,7 +6,7 @@
  * TTLs are reported as in Vault. Reading a mount returns the stored TTLs, where 0 stands for the system value. Reading
  * its tune endpoint returns the effective TTLs.
  */
-import { type Field, type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
+import { invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { boolField, durationField, objectField, stringField, stringListField } from '../../logical/fields.ts'
 import type { LeaseTtl } from '../../token/index.ts'
 import type { MountConfig, MountView } from './host.ts'
@@ -27,75 +27,6 @@ export const INHERIT: MountConfig = {
 }
 
 const TOKEN_TYPES = new Set(['default-service', 'default-batch', 'service', 'batch'])
-
-const DESCRIPTION: Field = { type: 'string', about: 'A human-readable description.' }
-const OPTIONS: Field = { type: 'map', about: 'Engine options. For a KV engine, `version` is 1 or 2.' }
-
-/** The request fields that `newMount` accepts. */
-export const MOUNT_FIELDS: Fields = {
-  type: { type: 'string', about: 'The type of secrets engine or auth method.' },
-  description: DESCRIPTION,
-  options: OPTIONS,
-  config: { type: 'map', about: 'Mount settings, with the same fields as the tune endpoint.' },
-  local: { type: 'bool', about: 'Stored, but has no effect because this server does not run in a cluster.' },
-  seal_wrap: { type: 'bool', about: 'Stored but has no effect, because this server does not use an HSM.' },
-  external_entropy_access: {
-    type: 'bool',
-    about: 'Stored but has no effect, because this server does not use an HSM.',
-  },
-}
-
-/** Returns the request fields that `tuned` accepts. */
-export function tuningFields(family: MountFamily): Fields {
-  return {
-    description: DESCRIPTION,
-    options: OPTIONS,
-    default_lease_ttl: {
-      type: 'duration',
-      about: "The mount's default lease TTL. `system` uses the server's default.",
-    },
-    max_lease_ttl: {
-      type: 'duration',
-      about: "The mount's maximum lease TTL. `system` uses the server's maximum.",
-    },
-    force_no_cache: {
-      type: 'bool',
-      about: 'Stored but has no effect, because there is no mount-level cache to disable.',
-    },
-    listing_visibility: {
-      type: 'string',
-      about:
-        'Whether unauthenticated clients can see the mount: `unauth` shows it, and `hidden` (the default) hides it.',
-    },
-    audit_non_hmac_request_keys: {
-      type: 'list',
-      about: 'Request fields that are written to the audit log in plaintext.',
-    },
-    audit_non_hmac_response_keys: {
-      type: 'list',
-      about: 'Response fields that are written to the audit log in plaintext.',
-    },
-    passthrough_request_headers: {
-      type: 'list',
-      about: 'Stored but has no effect, because no engine reads request headers.',
-    },
-    allowed_response_headers: {
-      type: 'list',
-      about: 'Stored but has no effect, because no engine sets response headers.',
-    },
-    token_type: {
-      type: 'string',
-      about:
-        family === 'auth'
-          ? 'The type of token that this auth method issues.'
-          : 'Not allowed here: only auth methods have a token type.',
-    },
-    user_lockout_config: {
-      type: 'map',
-      about: 'User lockout settings: how many failed logins lock a user out, and for how long.',
-    },
-  }
-}
 
 type NewMount = Omit<MountView, 'accessor' | 'uuid'>
 

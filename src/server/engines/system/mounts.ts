@@ -1,21 +1,7 @@
 /** `sys/mounts` and `sys/auth`, including their tune endpoints. The two paths share their route definitions. */
-import {
-  type Field,
-  invalidRequest,
-  type LogicalRequest,
-  type LogicalResponse,
-  type Route,
-} from '../../logical/index.ts'
+import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import type { MountsPort, MountView, SystemHost } from './host.ts'
-import {
-  MOUNT_FIELDS,
-  type MountFamily,
-  mountObject,
-  newMount,
-  tuned,
-  tuningFields,
-  tuningObject,
-} from './mount-settings.ts'
+import { type MountFamily, mountObject, newMount, tuned, tuningObject } from './mount-settings.ts'
 
 interface Family {
   readonly prefix: 'mounts' | 'auth'
@@ -23,8 +9,6 @@ interface Family {
   readonly port: MountsPort
   readonly missing: (path: string) => string
 }
-
-const PATH: Field = { type: 'string', in: 'path', about: 'The mount path.' }
 
 export function mountRoutes(host: SystemHost): Route[] {
   const secrets: Family = {
@@ -56,8 +40,6 @@ function find({ port, missing }: Family, path: string): MountView {
 function tuneRoute(host: SystemHost, below: string, family: Family): Route {
   return {
     pattern: new RegExp(`${below}/(?<path>.+?)/tune`),
-    about: "Reads a mount's effective settings, or tunes them.",
-    fields: { path: PATH, ...tuningFields(family.family) },
     operations: {
       read: (_, { path = '' }) => ({ kind: 'data', data: tuningObject(find(family, `${path}/`), host.leaseTtl) }),
       update: async ({ data }, { path = '' }) => {
@@ -81,8 +63,6 @@ function routesOf(host: SystemHost, family: Family): Route[] {
   return [
     {
       pattern: new RegExp(`${prefix}/?`),
-      about: family.family === 'auth' ? 'Lists the enabled auth methods.' : 'Lists the mounted secrets engines.',
-      fields: {},
       operations: {
         read: () => ({
           kind: 'data',
@@ -93,8 +73,6 @@ function routesOf(host: SystemHost, family: Family): Route[] {
     tuneRoute(host, prefix, family),
     {
       pattern: new RegExp(`${prefix}/(?<path>.+?)/?`),
-      about: 'Enables, reads or disables a mount. Disabling a mount deletes all its data.',
-      fields: { path: PATH, ...MOUNT_FIELDS },
       operations: {
         read: (_, { path = '' }) => ({ kind: 'data', data: mountObject(find(family, `${path}/`)) }),
         update: (request, { path = '' }) => enable(host, family, `${path}/`, request),

@@ -1,16 +1,7 @@
 /** `sys/policies/acl` and the older `sys/policy`. */
-import {
-  type Field,
-  invalidRequest,
-  type LogicalRequest,
-  type LogicalResponse,
-  type Route,
-} from '../../logical/index.ts'
+import { invalidRequest, type LogicalRequest, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { PolicyStore } from '../../policy/index.ts'
-
-const NAME: Field = { type: 'string', in: 'path', about: 'The name of the policy.' }
-const POLICY: Field = { type: 'string', about: 'The policy, in HCL or JSON.' }
 
 export function policyRoutes(policies: PolicyStore): Route[] {
   const read = (name: string, field: 'policy' | 'rules'): LogicalResponse => {
@@ -25,14 +16,10 @@ export function policyRoutes(policies: PolicyStore): Route[] {
   return [
     {
       pattern: /policies\/acl\/?/,
-      about: 'Lists the names of all ACL policies.',
-      fields: {},
       operations: { list, read: list },
     },
     {
       pattern: /policies\/acl\/(?<name>.+)/,
-      about: 'Reads, writes or deletes an ACL policy.',
-      fields: { name: NAME, policy: POLICY },
       operations: {
         read: (_, { name = '' }) => read(name, 'policy'),
         update: (request, { name = '' }) => write(policies, name, request, ['policy']),
@@ -41,8 +28,6 @@ export function policyRoutes(policies: PolicyStore): Route[] {
     },
     {
       pattern: /policy\/?/,
-      about: 'Legacy alias of policies/acl.',
-      fields: {},
       operations: {
         read: () => ({ kind: 'data', data: { policies: [...policies.list()], keys: [...policies.list()] } }),
         list: () => ({ kind: 'list', keys: policies.list(), more: { policies: [...policies.list()] } }),
@@ -50,12 +35,6 @@ export function policyRoutes(policies: PolicyStore): Route[] {
     },
     {
       pattern: /policy\/(?<name>.+)/,
-      about: 'Legacy alias of policies/acl/{name}.',
-      fields: {
-        name: NAME,
-        policy: POLICY,
-        rules: { type: 'string', about: 'Deprecated: use policy.', deprecated: true },
-      },
       operations: {
         read: (_, { name = '' }) => read(name, 'rules'),
         update: (request, { name = '' }) => write(policies, name, request, ['policy', 'rules']),

@@ -14,24 +14,11 @@ export function lockedUserRoutes({ lockout }: Pick<SystemHost, 'lockout'>): Rout
   return [
     {
       pattern: /locked-users\/?/,
-      about: 'Lists the users that are locked out after too many failed logins.',
-      fields: {
-        mount_accessor: {
-          type: 'string',
-          in: 'query',
-          about: 'Lists only the users of the auth method with this accessor.',
-        },
-      },
       operations: { read: ({ data }) => lockedUsers(lockout.locked(), stringField(data, 'mount_accessor')) },
     },
     {
       // The alias may contain slashes, because each auth method has its own format for aliases.
       pattern: /locked-users\/(?<mount_accessor>[^/]+)\/unlock\/(?<alias_identifier>.+)/,
-      about: 'Unlocks a locked-out user.',
-      fields: {
-        mount_accessor: { type: 'string', in: 'path', about: 'The accessor of the auth method.' },
-        alias_identifier: { type: 'string', in: 'path', about: "The user's alias, as shown in the locked-users list." },
-      },
       operations: {
         update: (_, { mount_accessor: accessor = '', alias_identifier: alias = '' }) => {
           lockout.unlock(accessor, alias)

@@ -1,7 +1,6 @@
 /** `sys/wrapping`: wrap, lookup, unwrap and rewrap. The core handles wrapping of other endpoints' responses. */
 import {
   badWrappingToken,
-  type Field,
   invalidRequest,
   type LogicalRequest,
   type LogicalResponse,
@@ -12,34 +11,23 @@ import { formatInstant } from '../../logical/duration.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { WrappingPort } from './host.ts'
 
-const TOKEN: Field = { type: 'string', about: 'The wrapping token.' }
-
 export function wrappingRoutes(wrapping: WrappingPort): Route[] {
   const find = (request: LogicalRequest) => lookup(wrapping, request)
   return [
     {
       pattern: /wrapping\/wrap/,
-      about: 'Wraps the request body, which can be any JSON object.',
-      arbitrary: true,
-      fields: {},
       operations: { update: wrap },
     },
     {
       pattern: /wrapping\/lookup/,
-      about: 'Returns the properties of a wrapping token without consuming it.',
-      fields: { token: { ...TOKEN, in: 'both' } },
       operations: { read: find, update: find },
     },
     {
       pattern: /wrapping\/unwrap/,
-      about: 'Returns the wrapped response and revokes the wrapping token.',
-      fields: { token: TOKEN },
       operations: { update: (request) => unwrap(wrapping, request) },
     },
     {
       pattern: /wrapping\/rewrap/,
-      about: 'Moves a wrapped response to a new wrapping token and revokes the old token.',
-      fields: { token: TOKEN },
       operations: { update: (request) => rewrap(wrapping, request) },
     },
   ]

@@ -1,1 +1,0 @@
-export { type RateLimitRule, RateLimits, type Verdict } from './rate-limits.ts'

@@ -1,3 +1,0 @@
-import { rekeyCases } from '../../support/rekey.helper.ts'
-
-rekeyCases('plenum')
