@@ -3,6 +3,7 @@ import { plenum } from '../../base/findings/command-line.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { backendObstacle, hasUnchosenBackend } from '../../core/health/backend.ts'
 import { silent } from '../../core/runtime/observer.ts'
+import { requireCurrentWiring } from '../../core/runtime/old-wiring.ts'
 import { type OpenHub, openHub, reopenHub, shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { setValue } from '../../hub/index.ts'
@@ -10,6 +11,7 @@ import type { UpgradeContext, UpgradeStep } from './migration.ts'
 
 export async function upgradeBackend({ options, observer, signal }: UpgradeContext): Promise<UpgradeStep | undefined> {
   const open = openHub(options, silent, 'unchecked')
+  requireCurrentWiring(open)
   if (open.lacksBackendKey !== true || backendObstacle(open) !== undefined) return undefined
   const isUnchosen = await withVault({
     hub: open,

@@ -5,4 +5,4 @@ import { rewireCompose } from './compose/rewire.ts'
 import type { Migration } from './migration.ts'
 import { upgradeVault } from './vault.ts'
 
-export const MIGRATIONS: readonly Migration[] = [rewireCompose, moveOwnStore, upgradeBackend, upgradeVault]
+export const MIGRATIONS: readonly Migration[] = [moveOwnStore, rewireCompose, upgradeBackend, upgradeVault]

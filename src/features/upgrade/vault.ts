@@ -21,6 +21,7 @@ import { changeRecord } from '../../core/records/vault-record.ts'
 import { recordEnvironment } from '../../core/runtime/check-environment.ts'
 import { ENVIRONMENT_RECORD, needsUpgrade, REVISION } from '../../core/runtime/environment-record.ts'
 import { silent } from '../../core/runtime/observer.ts'
+import { requireCurrentWiring } from '../../core/runtime/old-wiring.ts'
 import { type OpenHub, openHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { environmentPath } from '../../hub/access/record-rules.ts'
@@ -31,6 +32,7 @@ import type { UpgradeContext, UpgradeStep } from './migration.ts'
 
 export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep | undefined> {
   const open = openHub(context.options, silent, 'unchecked')
+  requireCurrentWiring(open)
   const planned = await inVault(open, context, { readOnly: true }, async (session) =>
     (await isBehind(session)) ? planAccess(session) : undefined,
   )

@@ -28,7 +28,7 @@ export const moveOwnStore: Migration = async (context) => {
     changes: [old === undefined ? 'stop using the old store, which has no values' : announceMove(old, context)],
     async run() {
       await moveStore(hub, 'service', context)
-      return [`run ${plenum('up', hub.environment)}, and recreate Airflow's containers`]
+      return [`Run ${plenum('up', hub.environment)}, and then \`docker compose up -d\`.`]
     },
   }
 }

@@ -53,7 +53,7 @@ function planClosing({ hub, environment }: OpenHub): UpgradeStep {
       const mergesOld = environment === 'dev' && hasOldEnvironment(hub)
       writePublicFile(hub.file, withVaultKind(readHubFile(hub.file), { environment, vault: 'embedded', mergesOld }))
       return [
-        `if containers need ${environment}, set \`vault: service\` for it, and run ${plenum('upgrade', environment)} again`,
+        `If containers need ${environment}, set \`vault: service\` for it, and run ${plenum('upgrade', environment)} again.`,
       ]
     },
   }
@@ -76,6 +76,8 @@ async function planRewiring(open: OpenHub, project: Project, context: UpgradeCon
     signal,
     file: project.deployment.isNamed === true ? project.composeFiles() : undefined,
     baseline: { hub: edit, files: (fresh) => unwire(fresh, keepsHost) },
+    // The key overrules adopt's doubts about PYTHONPATH, as --backend does.
+    ...(open.lacksBackendKey !== true && open.hub.airflow.backend === 'plenum' && { backend: 'plenum' }),
     skip: ['secrets', 'database', 'code', 'proof'],
     allowDirty: true,
     observer: silent,
@@ -83,7 +85,7 @@ async function planRewiring(open: OpenHub, project: Project, context: UpgradeCon
     mayRun: async () => false,
     approve: async () => true,
   }
-  const { files, remarks } = expecting('planned', await adopt(project.folder, { ...rewiring, dryRun: true }))
+  const { files, remarks } = expecting('planned', await adopt(project.folder, { ...rewiring, dryRun: true }).catch(explain))
   for (const { where, text, isDetail } of remarks) if (isDetail !== true) warn(observer, `${where}: ${text}`)
   return {
     changes: [
@@ -95,8 +97,8 @@ async function planRewiring(open: OpenHub, project: Project, context: UpgradeCon
       if (moves) await moveStore(hub, hasEarlierStore(hub) ? 'old' : 'service', context)
       const { next } = expecting('done', await adopt(project.folder, { ...rewiring, dryRun: false }))
       return [
-        `run ${plenum('up', environment)}, then \`${next.join(' && ')}\``,
-        `commit the edits. Each teammate then runs ${plenum('upgrade', environment)} and ${plenum('up', environment)}`,
+        `Run ${plenum('up', environment)}, and then \`${next.join(' && ')}\`.`,
+        `Commit the edits. Each teammate then runs ${plenum('upgrade', environment)} and ${plenum('up', environment)}.`,
       ]
     },
   }
@@ -109,6 +111,14 @@ function usesHost(project: Project, { entries }: OldStore): boolean {
     ...project.code().code.map(({ text }) => text),
     ...project.settings.map((path) => project.draft.read(path).replaceAll(/\S+ ?["']?host-gateway/g, '')),
   ].some((text) => text.includes(HOST_NAME))
+}
+
+/** Adopt's own advice names flags that this command does not have. */
+function explain(error: unknown): never {
+  if (!(error instanceof CommandError) || error.code !== 'adopt-not-editable') throw error
+  throw new CommandError('upgrade-unfinished', `cannot rewire Airflow: ${error.message}`, {
+    hint: `nothing was changed; fix this, and run the command again. In place of --backend, set airflow.backend in ${HUB_FILE}`,
+  })
 }
 
 /** @throws {CommandError} */
