@@ -3,7 +3,7 @@
  * with the same command of another build, whose bin/plenum.js is named by PLENUM_BENCH_BASELINE.
  */
 import { spawnSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { generatedHub, mediansInTurn } from './generated-hub.mjs'
 
@@ -19,16 +19,23 @@ const SCHEDULER = {
     PYTHONPATH: '/run/plenum',
     AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: 'cat /run/plenum/backend_kwargs.json',
   },
-  volumes: ['./.plenum/credentials/dev/airflow/container:/run/plenum:ro'],
-  extra_hosts: ['host.docker.internal:host-gateway'],
+  volumes: ['./.plenum/compose/airflow:/run/plenum:ro'],
 }
+
+const SERVICE_FILE = '.plenum/compose/openbao (run plenum up, or on a server plenum credentials join).yaml'
+const OPENBAO = { extends: { file: SERVICE_FILE, service: 'openbao' } }
 
 export async function health({ quick, print, note }) {
   if (spawnSync('docker', ['image', 'inspect', IMAGE]).status !== 0)
     return note(`health: skipped, because it needs a Docker engine with the image ${IMAGE}`)
-  const hub = generatedHub({}, ENTRIES, { projectCount: 5, environment: '{ vault: embedded, containers: true }' })
+  const hub = generatedHub({}, ENTRIES, { projectCount: 5, environment: '{ vault: service }' })
+  const file = join(hub.folder, 'plenum.yaml')
+  writeFileSync(file, readFileSync(file, 'utf8').replace('airflow: {', '$& backend: plenum, compose: true,'))
   const name = basename(dirname(hub.folder)).toLowerCase()
-  writeFileSync(join(hub.folder, 'compose.yaml'), JSON.stringify({ name, services: { scheduler: SCHEDULER } }))
+  writeFileSync(
+    join(hub.folder, 'compose.yaml'),
+    JSON.stringify({ name, services: { scheduler: SCHEDULER, openbao: OPENBAO } }),
+  )
   const airflow = (...args) => hub.run('docker', 'compose', 'exec', '-T', 'scheduler', 'airflow', ...args)
   const compare = async (command, rounds, peerName, peer) => {
     const [own, other] = await mediansInTurn(quick ? 1 : rounds, [() => hub.plenum(...command.split(' ')), peer])
@@ -36,7 +43,7 @@ export async function health({ quick, print, note }) {
   }
   try {
     note(`health of ${ENTRIES} entries in a container ...`)
-    await hub.plenum('up', '--detach', '--yes', '--port', '0')
+    await hub.plenum('up')
     await hub.run('docker', 'compose', 'up', '-d')
     await airflow('db', 'migrate')
     await hub.plenum('verify', '--trust')

@@ -77,7 +77,7 @@ export const MAIN_PATHS = {
   test: ['test/test-as-person'],
   trust: ['trust/trust'],
   ui: ['ui/ui-local'],
-  upgrade: ['upgrade/vault'],
+  upgrade: ['upgrade/compose', 'upgrade/vault'],
   uses: ['uses/uses'],
 }
 

@@ -35,7 +35,7 @@ it('writes JSON', () => {
 })
 
 it('writes the lines for a Compose service, with $$ for $', () => {
-  const service = { settings, user: 1000, mounts: ['/a b/$HOME'], host: 'host.docker.internal', sharesNetwork: false }
+  const service = { settings, user: 1000, mounts: ['/a b/$HOME'], sharesNetwork: false }
   const environment = {
     AIRFLOW__SECRETS__BACKEND: 'a.B',
     AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: "cat '/a b/$$HOME/100%'",
@@ -43,10 +43,9 @@ it('writes the lines for a Compose service, with $$ for $', () => {
   const mount = { type: 'bind', source: '/a b/$$HOME', target: '/a b/$$HOME', read_only: true }
   expect(parse(renderComposeService(service))).toEqual({
     user: '1000:0',
-    extra_hosts: ['host.docker.internal:host-gateway'],
     environment,
     volumes: [{ ...mount, bind: { create_host_path: false } }],
   })
-  const shared = { settings, user: undefined, mounts: [], host: undefined, sharesNetwork: true }
+  const shared = { settings, user: undefined, mounts: [], sharesNetwork: true }
   expect(parse(renderComposeService(shared))).toEqual({ network_mode: 'host', environment })
 })

@@ -8,11 +8,11 @@ import { expect, it, onTestFinished } from 'vitest'
 import { adopt } from '../../src/features/adopt/adopt.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
-import { bringUpHere } from '../../src/features/lifecycle/up.ts'
+import { SERVICE_ADDRESS } from '../../src/core/runtime/service/names.ts'
+import { holdServer } from '../../src/features/lifecycle/index.ts'
 import { ASTRO } from '../features/adopt/projects.helper.ts'
-import { commit, dagWith, filesOf, project, SMALL, useProjects, whileUp, YES } from '../support/adopt.helper.ts'
+import { dagWith, filesOf, project, SMALL, useProjects, whileUp, YES } from '../support/adopt.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
-import { freePort } from '../ports.helper.ts'
 import { AIRFLOW_LINES, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
 import { airflowInService, composeServices, NO_COMPOSE } from './compose.helper.ts'
 
@@ -20,16 +20,28 @@ useProjects()
 
 async function adoptAndStart(files: Readonly<Record<string, string>>, backend?: string): Promise<string> {
   const folder = project(files)
-  expect((await adopt(folder, { ...YES, backend, listen: `127.0.0.1:${await freePort()}` })).adopted).toBe(true)
-  const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
-  onTestFinished(() => started.close())
+  expect((await adopt(folder, { ...YES, backend })).adopted).toBe(true)
+  const held = await holdServer(openHub({ hub: folder, environment: 'dev' }, silent), YES)
+  onTestFinished(() => held.release())
+  // These processes are on the host's network, where the service has another address.
+  const mounted = join(folder, '.plenum/compose/airflow')
+  for (const file of readdirSync(mounted)
+    .filter((name) => /\.(?:json|env)$/.test(name))
+    .map((name) => join(mounted, name)))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(SERVICE_ADDRESS, held.endpoint.address))
   return folder
 }
 
 it("supports an Astro project, whose services run as the image's user", async ({ skip }) => {
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
   const folder = await adoptAndStart(ASTRO, 'plenum')
-  const service = { image: 'tides', user: 'astro', env_file: '.env', volumes: ['./dags:/usr/local/airflow/dags'] }
+  const service = {
+    image: 'tides',
+    user: 'astro',
+    env_file: '.env',
+    environment: { PLENUM_NO_WAIT: '1' },
+    volumes: ['./dags:/usr/local/airflow/dags'],
+  }
   const names = ['scheduler', 'dag-processor', 'api-server', 'triggerer']
   writeFileSync(
     join(folder, 'astro.json'),
@@ -102,22 +114,6 @@ it("adopts a pip project with Airflow's home inside, and leaves that folder as A
 print("got", *map(Variable.get, ["gate_token", "GATE_TOKEN", "row_token"]), os.environ["PIT_TOKEN"])`
   const { stdout, stderr } = await runPlenum(['run', '--', python, '-c', code], { cwd, env })
   expect(stdout, stderr).toContain('got kanary-1 kanary-1 kanary-row kanary-2')
-})
-
-it('does not write a local path into a tracked airflow.cfg that an earlier release connected', async () => {
-  const folder = project({
-    '.gitignore': '.env\n',
-    '.env': SMALL['.env'],
-    'airflow.cfg': `[secrets]\nbackend_kwargs_cmd = cat /old/.plenum/credentials/dev/airflow/backend_kwargs.json\n`,
-  })
-  commit(folder)
-  await adopt(folder, { ...YES, backend: 'provider' })
-  expect(filesOf(folder)['airflow.cfg']).not.toContain(folder)
-  const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
-  onTestFinished(() => started.close())
-  const code = 'from airflow.models import Variable; print("got", Variable.get("gate_token"))'
-  const { out, errors } = await run(pythonOf('2.11'), ['-c', code], { env: { AIRFLOW_HOME: folder, HOME: folder } })
-  expect(out, errors).toContain('got kanary-1')
 })
 
 const HIDDEN = 'assert any(name.endswith("_GATE_TOKEN") for name in os.environ)'

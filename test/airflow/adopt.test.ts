@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
-import { bringUpHere } from '../../src/features/lifecycle/up.ts'
+import { holdServer } from '../../src/features/lifecycle/index.ts'
 import { project, useProjects, work, YES } from '../support/adopt.helper.ts'
 import { adoptAssumingTrial } from '../support/assumed-trial.helper.ts'
 import { AIRFLOW_LINES, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
@@ -50,8 +50,8 @@ it.each(AIRFLOW_LINES)(
     // Nine DAGs are written in Python, and one in YAML.
     expect(proof?.dags).toEqual({ loaded: 10, broken: [] })
 
-    const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
-    onTestFinished(() => started.close())
+    const held = await holdServer(openHub({ hub: folder, environment: 'dev' }, silent), YES)
+    onTestFinished(() => held.release())
     const script = 'set -ae; . .plenum/airflow.env; exec "$0" "$@"'
     const commands = inTurn(MIGRATE, ['dags', 'test', 'trading_statement'])
     const env = {

@@ -180,7 +180,7 @@ describe('a terminal', () => {
     const project = mkdtempSync(join(work, 'project-'))
     const compose = 'services:\n  scheduler:\n    image: apache/airflow:3.3.2\n    command: scheduler\n'
     writeFileSync(join(project, 'compose.yaml'), compose)
-    const terminal = new Terminal('cd ../project-* && plenum adopt --vault embedded')
+    const terminal = new Terminal('cd ../project-* && plenum adopt')
     await terminal.shows(/Show the diff first/)
     terminal.press('C-c')
     await terminal.shows(/nothing was changed\nstatus 1/)

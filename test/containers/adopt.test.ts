@@ -11,7 +11,6 @@ useProjects('real')
 const FILES = {
   '.env': 'AIRFLOW_VAR_GATE_TOKEN=kanary-1\n',
   'compose.yaml': 'include: [parts/airflow.yaml]\n',
-  'host.yaml': 'services:\n  scheduler:\n    network_mode: host\n',
   'parts/airflow.yaml': `services:
   scheduler:
     image: apache/airflow:3.4.1
@@ -37,11 +36,8 @@ it('replaces a dev server in an included file, on an internal network', async ({
   const output = async (line: string) => (await user.run(line)).stdout
   const port = await freePort()
 
-  const onHost = `${ADOPT} -f parts/airflow.yaml -f host.yaml`
-  await expect(user.run(`${onHost} --vault service`)).rejects.toMatchObject({ code: 1 })
-  expect(await output(`${onHost} --dry-run || [ $? = 3 ]`)).toMatch(/embedded server.*network_mode/)
-
-  expect(JSON.parse(await output(`${ADOPT} --listen 127.0.0.1:${port}`)).next).toEqual(['docker compose up -d --build'])
+  expect(JSON.parse(await output(ADOPT)).next).toEqual(['docker compose up -d --build'])
+  await user.run(`plenum up --port ${port}`)
   expect(await output('cat .env *.yaml parts/*')).not.toMatch(new RegExp(`${port}|kanary`))
   await user.run('docker compose run --rm --entrypoint getent scheduler hosts openbao')
   expect(await output('docker compose ps openbao')).toMatch(new RegExp(`\\(healthy.*127.0.0.1:${port}`))

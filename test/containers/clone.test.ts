@@ -18,29 +18,15 @@ describe('plenum up in a clone', () => {
   }
 
   beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
-  // The project is moved with other user folders, as on a teammate's machine.
   beforeAll(async () => {
     if (NO_COMPOSE !== undefined) return
     user = userWith(join(import.meta.dirname, 'clone'), `clone-${process.pid}`)
     await user.run(`git init -q; echo .env >.gitignore; echo AIRFLOW_VAR_GATE_TOKEN=kanary-old >.env; ${COMMIT}
       plenum doctor --fix --yes --allow-dirty || :
-      plenum adopt --vault embedded --allow-dirty --yes --skip database --skip proof
-      echo kanary-new | plenum set gate_token value --yes
-      cp -a .plenum ../unmoved; cp .env ../dotenv
-      XDG_CONFIG_HOME=$HOME/other XDG_DATA_HOME=$HOME/other-data; export XDG_CONFIG_HOME XDG_DATA_HOME
-      cp -a ../.config ../other; cp -a ../.local/share ../other-data; rm -r ../other/plenum/hubs
-      plenum adopt --vault service --yes --allow-dirty --skip database --skip proof; ${COMMIT}
-      plenum down; rm -r .plenum; mv ../unmoved .plenum`)
+      plenum adopt --allow-dirty --yes --skip database --skip proof; ${COMMIT}
+      plenum up; cp .env ../dotenv`)
   })
   afterAll(() => user?.remove())
-
-  it('carries over the old store after a teammate moved the project', async () => {
-    expect(await up('AIRFLOW_VAR_GATE_TOKEN=kanary-ci plenum up')).toMatchObject({
-      code: 0,
-      from: { gate_token: expect.stringMatching(/stores\/folder-\w+\/vault/) },
-    })
-    expect(await output('plenum show gate_token --reveal value')).toBe('kanary-new')
-  })
 
   it('restores the same key after git clean, and changes no value', async () => {
     const { code, from, stderr } = await up('git clean -fdxq; AIRFLOW_VAR_GATE_TOKEN=kanary-ci plenum up')

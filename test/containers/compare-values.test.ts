@@ -29,7 +29,7 @@ describe('the comparison with docker compose config', () => {
   }
   const upInClone = (name: string, before: string, flags = ''): Promise<string> =>
     said(
-      `git clone -q ${flags} file://$PWD ../${name}; cd ../${name}; ${before}; plenum up --detach --port 0 --from given; plenum down`,
+      `git clone -q ${flags} file://$PWD ../${name}; cd ../${name}; ${before}; plenum up --from given; docker compose down`,
     )
 
   beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
@@ -38,7 +38,7 @@ describe('the comparison with docker compose config', () => {
     user = userWith(join(import.meta.dirname, 'clone'), `compare-${process.pid}`)
     await user.run(`printf %s '${COMPOSE}' >compose.yaml; printf %s '${OVERRIDE}' >compose.override.yaml
       git init -q; echo .env >.gitignore; echo GATE=kanary-gate-4711 >.env; ${COMMIT}
-      plenum adopt --vault embedded --yes --skip database --skip proof; ${COMMIT}`)
+      plenum adopt --yes --skip database --skip proof; ${COMMIT}`)
   })
   afterAll(() => user?.remove())
 
@@ -63,7 +63,7 @@ describe('the comparison with docker compose config', () => {
   })
 
   it('is quiet after an undo that keeps every value, and names one that it loses', async () => {
-    const adopt = 'plenum adopt --vault embedded --yes --allow-dirty --skip database --skip proof'
+    const adopt = 'plenum adopt --yes --allow-dirty --skip database --skip proof'
     const kept = await said('echo kanary-new | plenum set gate_token --yes; plenum adopt --undo --yes')
     expect(kept).not.toMatch(/other values|not checked whether/)
     await user.run(`${adopt}; git add -f .env; ${COMMIT}; echo kanary-lost | plenum set sea host --yes`)

@@ -139,6 +139,6 @@ services:
     until docker compose exec -T postgres pg_isready -h 127.0.0.1; do sleep 0.2; done
     printf '[core]\\nfernet_key = ${FERNET_KEY}\\n' | docker compose exec -T api-server sh -c 'cat >airflow.cfg'
     docker compose exec -T postgres psql -U postgres -c "INSERT INTO variable (key, val, is_encrypted) VALUES ('saved', '${token}', true)"
-    plenum adopt --yes --vault embedded --skip proof`)
+    plenum adopt --yes --skip proof`)
   expect(await output('plenum show saved --reveal')).toBe('kanary-row')
 })

@@ -22,7 +22,7 @@ const VAULTS = [
     create: 'plenum up --from old.env',
     kind: 'embedded',
   },
-  { vault: 'the service', create: `${COMPOSE}; plenum init --yes --vault service`, kind: 'service' },
+  { vault: 'the service', create: `${COMPOSE}; plenum init --yes`, kind: 'service' },
 ]
 
 const ITEMS = [

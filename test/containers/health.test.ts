@@ -1,6 +1,5 @@
 /** The Docker Compose rows of the table in `test/health`. */
 import { expect, it } from 'vitest'
-import { stringify } from 'yaml'
 import { ComposeSite, WIRED } from '../health/compose.helper.ts'
 import { expectViews } from '../health/judge.helper.ts'
 import { COMPOSE_STATES } from '../health/states.helper.ts'
@@ -34,7 +33,7 @@ it("has status name a variable that overrides one of Airflow's keys, before any 
   const site = new ComposeSite()
   await site.deploy()
   const hub = site.read('plenum.yaml')
-  Object.assign(hub.airflow, { compose: true, options: { 'api_auth.jwt_secret': 'keys/jwt' } })
+  Object.assign(hub.airflow, { options: { 'api_auth.jwt_secret': 'keys/jwt' } })
   Object.assign(hub.projects, { keys: { secrets: { jwt: { value: { generate: {} } } } } })
   site.write('plenum.yaml', hub)
   await site.plenum('up', '--detach', '--yes')
@@ -48,21 +47,4 @@ it("has status name a variable that overrides one of Airflow's keys, before any 
   const read = 'from airflow.configuration import conf; print([conf.get("api_auth", "jwt_secret")])'
   expect(await site.python(read)).toContain("['']")
   expect([await statesWith('own'), await statesWith()]).toEqual([['warning'], []])
-})
-
-it('has up and status warn of a compose file without a route to the embedded server', async ({ skip }) => {
-  skip(NO_COMPOSE !== undefined, NO_COMPOSE)
-  const site = new ComposeSite()
-  await site.deploy()
-  const hub = site.read('plenum.yaml')
-  Object.assign(hub.airflow, { compose: true })
-  site.write('plenum.yaml', hub)
-  const warns = async (...args: string[]) => JSON.stringify(await runPlenum(args, site)).includes('to the extra_hosts')
-  const warnsWith = async (scheduler: object) => {
-    site.declare(scheduler)
-    site.write('compose.yaml', stringify(site.read('compose.yaml')))
-    return [await warns('up', '--detach', '--yes'), await warns('status')]
-  }
-  expect(await warnsWith({})).toEqual([false, false])
-  expect(await warnsWith({ extra_hosts: undefined })).toEqual([true, true])
 })

@@ -14,7 +14,7 @@ beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
 beforeAll(async () => {
   if (NO_COMPOSE !== undefined) return
   user = userWith(join(import.meta.dirname, 'relay'), `relay-${process.pid}`)
-  await user.run(`plenum adopt --vault service --yes --skip database --skip proof; docker compose up -d --wait
+  await user.run(`plenum adopt --yes --skip database --skip proof; docker compose up -d --wait
     sed -i 's/stock: { external: true }/stock: { conn_type: postgres, ${PROMPTS}, rotate: { by: postgres } }/' plenum.yaml
     plenum apply --yes`)
   await sql("CREATE USER clerk PASSWORD 'kanary-other'")

@@ -10,7 +10,7 @@ import { type User, userWith } from './user.helper.ts'
 
 const [KEY, OTHER_KEY] = [0, 1].map(() => `${randomBytes(32).toString('base64url')}=`)
 const fernet = new Fernet(sensitive(KEY))
-const ADOPT = 'plenum adopt --yes --vault embedded'
+const ADOPT = 'plenum adopt --yes'
 let user: User
 
 beforeAll(() => {

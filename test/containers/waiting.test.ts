@@ -1,4 +1,4 @@
-/** An ordinary user adopts a project that `airflow-init` has taken over, and starts it without the embedded server. */
+/** An ordinary user adopts a project that `airflow-init` has taken over, and starts it without the Vault service. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -27,7 +27,7 @@ def own():
     volumes: [./dags:/opt/airflow/dags, ./config:/opt/airflow/config]
 `,
 }
-const ADOPT = 'plenum adopt --yes --vault embedded --skip database --skip proof'
+const ADOPT = 'plenum adopt --yes --skip database --skip proof'
 const KWARGS = '.plenum/credentials/dev/airflow/container/backend_kwargs.json'
 
 function createUser(): User {
@@ -66,15 +66,14 @@ it('changes nothing without access, and holds Airflow back until its login works
   expect(await output('chmod a-w dags; plenum adopt --undo --yes')).toMatch(/adopt-no-access[^]*status 1/)
   expect(await state()).toBe(adopted)
 
-  await run('chmod u+w dags; plenum up --detach --port 0; plenum down')
-  expect(await output('docker compose up -d')).toMatch(/plenum-up-must-be-running[^]*status 1/)
+  await run('chmod u+w dags; plenum up; docker compose create scheduler; plenum down')
   // Like a restart policy, this ignores depends_on.
   await run('docker start $(docker compose ps -aq scheduler)')
   await expect.poll(logs, slowly).toContain('plenum up')
   const healthCheck = await output('docker compose exec -T scheduler airflow version')
   expect(healthCheck).toMatch(/VaultError.*plenum up[^]*status 1/)
   expect(await logs()).not.toContain('started')
-  await run('plenum up --detach; docker compose up -d --wait')
+  await run('plenum up; docker compose up -d --wait')
   await expect.poll(logs, slowly).toContain('started')
 
   const kwargs = (flags = ''): Promise<string> =>

@@ -102,7 +102,7 @@ it('recognises a project that was adopted without the key', () => {
   const found = (more = {}) => locationOf(machine.declare(undefined, more).open())
   const kubernetes = { service_accounts: ['worker'], namespaces: ['airflow'] }
   expect(found()).toBeUndefined()
-  expect(found({ containers: true })).toEqual({ compose: {} })
+  expect(found({ vault: 'service' })).toEqual({ compose: {} })
   expect(found({ vault: { address: 'https://127.0.0.1', airflow_auth: { kubernetes } } })).toEqual({ kubernetes: {} })
   machine.write({ 'airflow/airflow.cfg': '[secrets]\nbackend_kwargs_cmd = cat ../.plenum/credentials/dev/airflow/x' })
   expect(found()).toEqual({ python: 'auto', home: 'airflow' })

@@ -3,14 +3,17 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { run } from '../airflow/airflow.helper.ts'
-import { BACKEND, ROLE_FOLDER, Site } from './site.helper.ts'
+import { COMPOSE_SERVICE_FILE } from '../../src/core/runtime/service/names.ts'
+import { AIRFLOW, BACKEND, Site } from './site.helper.ts'
 
-export const MOUNTED = `${ROLE_FOLDER}/container`
+export const MOUNTED = '.plenum/compose/airflow'
 
 export const WIRED = {
   AIRFLOW__SECRETS__BACKEND: BACKEND,
   AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: 'cat /run/plenum/backend_kwargs.json',
 }
+
+const OPENBAO = { extends: { file: `.plenum/compose/${COMPOSE_SERVICE_FILE}`, service: 'openbao' } }
 
 export class ComposeSite extends Site {
   /** The script through which the scheduler starts. */
@@ -19,8 +22,8 @@ export class ComposeSite extends Site {
   async deploy(): Promise<void> {
     const docker = Object.entries(process.env).filter(([name]) => name.startsWith('DOCKER_'))
     Object.assign(this.env, { DOCKER_CONFIG: join(homedir(), '.docker') }, Object.fromEntries(docker))
-    await this.start({ containers: true, airflow_location: { compose: {} } })
     this.declare()
+    await this.start({ vault: 'service', airflow_location: { compose: {} } }, { ...AIRFLOW, compose: true })
     onTestFinished(() => this.compose('down', '-v', '-t', '0'))
   }
 
@@ -34,11 +37,10 @@ export class ComposeSite extends Site {
         command: [`sleep 900; airflow ${name}`],
         environment: WIRED,
         volumes: [`./${MOUNTED}:/run/plenum:ro`],
-        extra_hosts: ['host.docker.internal:host-gateway'],
         ...changes,
       },
     ])
-    this.write('compose.yaml', { services: Object.fromEntries(services) })
+    this.write('compose.yaml', { services: { ...Object.fromEntries(services), openbao: OPENBAO } })
   }
 
   up(...services: Parameters<ComposeSite['declare']>): Promise<void> {

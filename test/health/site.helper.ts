@@ -1,4 +1,4 @@
-/** A hub on the embedded server, with an Airflow that reads from it, which a row of the table can break. */
+/** A hub on a local Vault, with an Airflow that reads from it, which a row of the table can break. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,15 +14,19 @@ export const STOCK = 'airflow/connections/stock'
 export const ROLE = 'plenum-pier-airflow'
 export const ROLE_FOLDER = '.plenum/credentials/dev/airflow'
 export const BACKEND = 'airflow.providers.hashicorp.secrets.vault.VaultBackend'
+export const AIRFLOW = { version: '3.4', provider: '4.8', backend: 'provider' }
 
 export class Site {
   readonly home = mkdtempSync(join(tmpdir(), 'plenum-health-'))
   readonly cwd = join(this.home, `pier${this.home.slice(-6).toLowerCase()}`)
   readonly env: Record<string, string> = { HOME: this.home, PATH: process.env['PATH'] }
 
-  /** `environment` has more keys for the environment `dev`. The site is removed when the test ends. */
-  async start(environment: object, airflow = { version: '3.4', provider: '4.8', backend: 'provider' }): Promise<void> {
+  constructor() {
     mkdirSync(this.cwd)
+  }
+
+  /** `environment` has more keys for the environment `dev`. The site is removed when the test ends. */
+  async start(environment: object, airflow: object = AIRFLOW): Promise<void> {
     onTestFinished(async () => {
       await runPlenum(['down'], this)
       rmSync(this.home, { recursive: true })
@@ -36,8 +40,7 @@ export class Site {
         projects: { cranes: { connections, variables: { shift: 'night' } } },
       })
     declare({})
-    // Containers connect to the tenth port after the server's own.
-    await this.plenum('up', '--detach', '--yes', '--port', String(await freePort(11)))
+    await this.plenum('up', '--detach', '--yes', '--port', String(await freePort()))
     await this.store({})
     declare({ stock: { external: true } })
     await this.plenum('apply', '--yes')

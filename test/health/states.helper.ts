@@ -131,11 +131,7 @@ export const COMPOSE_STATES: State<ComposeSite>[] = [
   },
   { ...broken('the credentials are not mounted', /kwargs/i), arrange: (site) => site.up({ volumes: [] }) },
   {
-    ...broken("the host's name is unknown", /extra_hosts/),
-    arrange: (site) => site.up({ extra_hosts: [], network_mode: 'none' }),
-  },
-  {
-    ...broken('no route to Vault', /host\.docker\.internal/),
+    ...broken('no route to Vault', /openbao/),
     arrange: (site) => site.up({ network_mode: 'none' }),
   },
   {
@@ -162,7 +158,7 @@ export const COMPOSE_STATES: State<ComposeSite>[] = [
     },
   },
   {
-    ...brokenHere('the embedded server is stopped', /stopped|not running/),
+    ...brokenHere('the Vault service is stopped', /stopped|not running/),
     async arrange(site) {
       await site.up()
       await site.plenum('down')

@@ -62,7 +62,6 @@ it('docker compose reads the service settings that Plenum prints unchanged', asy
     settings: { settings: [{ section: 'secrets', key: 'backend_kwargs_cmd', value: command }], warnings: [] },
     user: 1000,
     mounts: [mounted],
-    host: 'host.docker.internal',
     sharesNetwork: false,
   })
   const service = text.replaceAll(/^(?=.)/gm, '    ')

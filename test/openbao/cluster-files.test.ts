@@ -9,7 +9,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { planClusterFiles, planComposeService, writeClusterFiles } from '../../src/features/cluster/configure.ts'
+import { parse } from 'yaml'
+import { planClusterFiles, writeClusterFiles } from '../../src/features/cluster/configure.ts'
 import { startRehearsal, stopRehearsal } from '../../src/features/cluster/local-cluster.ts'
 import { renewCertificates } from '../../src/features/cluster/renew-certificates.ts'
 import { issueCertificate } from '../../src/base/system/issue-certificate.ts'
@@ -47,14 +48,15 @@ describe('the files of a cluster', () => {
 
   it("define a compose service that initialises and unseals itself and can be a cluster's transit seal", async () => {
     const node = await freeNodes(1)
-    const planned = await planComposeService({ ...at('compose'), node }, base)
+    const planned = await planClusterFiles({ ...at('compose'), compose: true, node })
     writeClusterFiles(planned)
-    const { command, healthcheck, volumes } = planned.services['openbao'] as {
+    const { command, healthcheck, volumes } = parse(readFileSync(join(planned.path, 'compose.yaml'), 'utf8')).services
+      .openbao as {
       command: string[]
       healthcheck: { test: string[] }
       volumes: [{ source: string }]
     }
-    const cwd = join(base, volumes[0].source)
+    const cwd = join(planned.path, volumes[0].source)
     mkdirSync(join(cwd, '../file'))
     const health = () => bao(cwd, healthcheck.test.slice(2)).status
     const env = { BAO_ADDR: `https://${node[0]}`, BAO_CACERT: 'ca.pem', BAO_TOKEN: '' }

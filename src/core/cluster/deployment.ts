@@ -16,7 +16,7 @@ export function deploymentFiles(cluster: ClusterDescription): Map<string, string
   for (const node of cluster.nodes) {
     files.set(`${node.name}/server.hcl`, serverConfig(cluster, node))
     if (cluster.platform === 'compose') {
-      files.set('compose.yaml', stringify({ name: cluster.project, ...composeParts(node, '.') }, { version: '1.1' }))
+      files.set('compose.yaml', stringify({ name: cluster.project, ...composeParts(node) }, { version: '1.1' }))
     } else {
       files.set(`${node.name}/${cluster.server}.service`, nodeUnit(cluster, node))
       files.set(`${node.name}/logrotate.conf`, logRotation(cluster))
@@ -39,19 +39,16 @@ export function environmentYaml({ nodes, balancer, platform, caFile }: ClusterDe
   return stringify({ environments: { [name]: { vault } } }).trimEnd()
 }
 
-export interface ComposeParts {
+interface ComposeParts {
   readonly services: Readonly<Record<string, object>>
   readonly volumes: Readonly<Record<string, object>>
 }
 
-/**
- * Returns a node's compose service and volumes. `folder` is the cluster's folder relative to the compose file, such as
- * `./cluster/prod`.
- */
-export function composeParts(node: ClusterNode, folder: string): ComposeParts {
+/** Returns a node's compose service and volumes. */
+function composeParts(node: ClusterNode): ComposeParts {
   const port = portOf(node.address)
   const [data, logs] = [`${node.name}-data`, `${node.name}-logs`]
-  const source = `${folder}/${node.name}`.replaceAll('$', () => '$$')
+  const source = `./${node.name}`
   const statusFlags = [`-address=https://127.0.0.1:${port}`, '-ca-cert=ca.pem', `-tls-server-name=${node.name}`]
   const service = {
     image: OPENBAO_IMAGE,

@@ -5,8 +5,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
-import { dirname, join, relative, resolve } from 'node:path'
-import { type ComposeParts, composeParts, deploymentFiles } from '../../core/cluster/deployment.ts'
+import { dirname, join, resolve } from 'node:path'
+import { deploymentFiles } from '../../core/cluster/deployment.ts'
 import { type ClusterDescription, type RaftServer, sealKeyFile } from '../../core/cluster/description.ts'
 import { auditDevices } from '../../core/cluster/server-config.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -137,21 +137,6 @@ export function previewClusterFiles({ path, cluster, files }: ClusterFiles, opti
 function addCaToRoles(options: ConfigOptions, previous: string, next: string, isDryRun: boolean): string[] {
   const hub = options.hub === undefined ? nearestHub() : findHub(options.hub)
   return hub === undefined ? [] : addCaToCopies(hub.folder, options.environment, previous, next, isDryRun)
-}
-
-/**
- * Plans a single node that initialises and unseals itself, for a Compose file in `composeFolder`. Returns the
- * `services` and `volumes` to add to the Compose file, together with the files that those services need. Writes
- * nothing: pass the result to `writeClusterFiles`.
- */
-export async function planComposeService(
-  options: ConfigOptions,
-  composeFolder: string,
-): Promise<ClusterFiles & ComposeParts> {
-  const planned = await planClusterFiles({ ...options, compose: true })
-  const [node] = planned.cluster.nodes
-  if (node === undefined) throw new Error('expected the cluster to have at least one node')
-  return { ...planned, ...composeParts(node, `./${relative(composeFolder, planned.path)}`) }
 }
 
 function describe(

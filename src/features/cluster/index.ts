@@ -1,5 +1,4 @@
 /** The parts of `cluster` that other features use. */
-export { planComposeService, writeClusterFiles } from './configure.ts'
 export { explainMissingProgram, findProgram, serverTitle } from './find-program.ts'
 export { installServer } from './host/install.ts'
 export { planServer, type ServerPlan } from './host/plan.ts'

@@ -6,7 +6,7 @@ import { connection, hub, option, prod, said, secret, variable, withVault } from
 const RIGHT: readonly (readonly [what: string, text: string, world?: World])[] = [
   ['a missing env file that no reference needs', hub(`${HEAD}env_files: [.env]`)],
   [
-    'an embedded server that listens for containers',
+    'a `listen` that `plenum upgrade` has yet to remove',
     hub(`${HEAD}environments: { dev: { vault: embedded, listen: 172.17.0.1:8200 } }`),
   ],
   ['an option in Vault', option('core.fernet_key')],

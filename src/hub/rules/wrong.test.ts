@@ -59,21 +59,6 @@ const WRONG: readonly Case[] = [
   ['a secret without fields', secret('{}'), `error hub-type at ${AT}.secrets.a`],
   ['version 2', hub(HEAD.replace('version: 1', 'version: 2')), 'error hub-version at version'],
   [
-    '`listen` without an IPv4 address and a port',
-    hub(`${HEAD}environments: { dev: { vault: embedded, listen: bridge } }`),
-    'error hub-address at environments.dev.listen',
-  ],
-  [
-    '`listen` for the OpenBao service',
-    hub(`${HEAD}environments: { dev: { vault: service, listen: "172.17.0.1:8200" } }`),
-    'error hub-address at environments.dev.listen',
-  ],
-  [
-    '`listen` for a Vault that Plenum does not start',
-    hub(`${HEAD}environments: { prod: { vault: { address: "https://v" }, listen: "172.17.0.1:8200" } }`),
-    'error hub-address at environments.prod.listen',
-  ],
-  [
     'maintenance for the embedded server',
     hub(`${HEAD}environments: { dev: { vault: embedded, maintenance: { sync: true } } }`),
     'error hub-maintenance at environments.dev.maintenance',

@@ -1,13 +1,10 @@
 /** Tests `plenum adopt` on common project layouts: Astro, monorepos and multiple compose files. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
-import { silent } from '../../../src/core/runtime/observer.ts'
-import { openHub } from '../../../src/core/runtime/open-hub.ts'
-import { bringUpHere } from '../../../src/features/lifecycle/up.ts'
 import {
   commit,
   composeWith,
@@ -28,7 +25,7 @@ import { ASTRO, HUB } from './projects.helper.ts'
 useProjects()
 
 const QUICK = { ...YES, skip: ['proof'] } as const
-/** Without Docker, the user must confirm that a custom image sets no PYTHONPATH. */
+/** Without a trial, the user must confirm that a custom image sets no PYTHONPATH. */
 const UNASKED = { backend: 'plenum' }
 const DRY = { ...YES, dryRun: true }
 const yamlOf = (folder: string, path: string) => parse(filesOf(folder)[path] ?? '', { merge: true })
@@ -43,7 +40,7 @@ it.each([
   const done = await adopt(folder, { ...YES, ...UNASKED })
   expect([done.adopted, idsOf(done).toSorted()]).toEqual([true, ['connection:harbour', 'variable:TIDE_KEY']])
   const after = filesOf(folder)
-  expect(Object.keys(yamlOf(folder, 'docker-compose.override.yml').services)).toEqual(services)
+  expect(Object.keys(yamlOf(folder, 'docker-compose.override.yml').services)).toEqual([...services, 'openbao'])
   expect(Object.values(after).join()).not.toContain('kanary')
   expect(yamlOf(folder, 'airflow_settings.yaml').airflow).toMatchObject({ connections: [], pools: [{ pool_slot: 2 }] })
   expect([after['.dockerignore'], after['requirements.txt']]).toEqual([
@@ -75,10 +72,7 @@ it('adopts a hub that builds its dev server, and lists what the repository is mi
   ])
   const { services } = yamlOf(folder, 'docker-compose.yml')
   const wired = Object.keys(services).filter((name) => JSON.stringify(services[name]).includes('/run/plenum'))
-  expect([services.vault, wired]).toEqual([
-    undefined,
-    ['airflow-webserver', 'airflow-scheduler', 'airflow-init', 'plenum-up-must-be-running'],
-  ])
+  expect([services.vault, wired]).toEqual([undefined, ['airflow-webserver', 'airflow-scheduler', 'airflow-init']])
 })
 
 it.each([
@@ -118,7 +112,7 @@ it('finds Airflow from the root of a monorepo, and points a user in the subfolde
   ])
   expect(filesOf(folder)).toEqual(IN_DOCKER)
   const done = await adoptAssumingTrial(folder, YES)
-  expect([done.adopted, done.next]).toEqual([true, ['cd docker', 'plenum up --detach', 'docker compose up -d --build']])
+  expect([done.adopted, done.next]).toEqual([true, ['cd docker', 'docker compose up -d --build']])
   expect(filesOf(folder)['docker/.env']).not.toContain('kanary')
   expect(filesOf(folder)['docker/compose.yaml']).toContain('"../.plenum/compose/airflow"')
   expect((await adopt(join(folder, 'docker'), QUICK)).status).toBe('unchanged')
@@ -152,7 +146,7 @@ it("wires the override file if its tag replaces the base file's lines, and rejec
   const folder = project(override('volumes: !override\n      - ./dags:/opt/airflow/dags'))
   await adopt(folder, QUICK)
   expect(filesOf(folder)['compose.override.yaml']).toContain('target: "/run/plenum"')
-  expect((await adopt(project(override('extra_hosts: !reset []')), DRY)).left[0]?.text).toContain('!reset')
+  expect((await adopt(project(override('volumes: !reset []')), DRY)).left[0]?.text).toContain('!reset')
 })
 
 it('gives no credentials to a program that only shares settings, or to tests that disable the backend', async () => {
@@ -174,7 +168,7 @@ services:
   expect((await adopt(folder, QUICK)).compared.services).toEqual(['scheduler', 'worker'])
   expect(yamlOf(folder, 'compose.yaml').services).toEqual({
     scheduler: expect.anything(),
-    'plenum-up-must-be-running': expect.anything(),
+    openbao: expect.anything(),
     worker: expect.anything(),
     exporter,
     tests,
@@ -295,8 +289,6 @@ it('keeps .plenum out of a build that it cannot wire, even if the Dockerfile has
 it("lets a container's user read the credentials, but no other user on the host", async () => {
   const folder = project(SMALL)
   await adopt(folder, QUICK)
-  const started = await bringUpHere(openHub({ hub: folder, environment: 'dev' }, silent), 0, YES)
-  onTestFinished(() => started.close())
   const own = join(folder, '.plenum/credentials/dev/airflow')
   const modes = [own, `${own}/container`, `${own}/container/backend_kwargs.json`].map(
     (path) => statSync(path).mode & 0o777,
@@ -315,23 +307,6 @@ it("lets a container's user read the credentials, but no other user on the host"
     ],
   ])
   expect(Object.values(filesOf(folder)).join()).not.toContain(folder)
-})
-
-it('replaces the machine-specific mounts of an earlier adoption', async () => {
-  const path = '${PLENUM_PROJECT_FOLDER:?}/.plenum/credentials/dev/airflow'
-  const folder = project({
-    '.env': 'PLENUM_PROJECT_FOLDER=/somewhere\nAIRFLOW_UID=1000\n',
-    'plenum.yaml': `version: 1\nhub: old\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: embedded, listen: "172.17.0.1:8200" }\nprojects:\n  unassigned: {}\n`,
-    'compose.yaml': `${composeWith('AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend')}\
-      AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: "cat '${path}/container_kwargs.json'"
-    user: "\${AIRFLOW_UID:?}:0"
-    volumes:
-      - { type: bind, source: ./.plenum/credentials/dev/airflow, target: "${path}" }
-`,
-  })
-  expect((await adopt(folder, QUICK)).adopted).toBe(true)
-  expect(Object.values(filesOf(folder)).join()).not.toMatch(/PLENUM_PROJECT_FOLDER|:\?/)
-  expect(yamlOf(folder, 'compose.yaml').services.scheduler.volumes).toMatchObject([{ target: '/run/plenum' }])
 })
 
 it('prints a numbered list and exits with status 1 if it cannot wire Airflow, or 3 in a dry run', async () => {

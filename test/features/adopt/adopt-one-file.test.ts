@@ -3,11 +3,9 @@ import { readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
-import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { startTestServer } from '../../../src/api/testing.ts'
 import { filesOf, project, SMALL, useProjects, work, YES } from '../../support/adopt.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
-import { asReleased } from './projects.helper.ts'
 
 useProjects()
 
@@ -38,21 +36,12 @@ it.each([false, true])('names no environment (page: %s)', async (page) => {
   expect((await adopt(folder, QUICK)).status).toBe('unchanged')
 })
 
-it("updates an earlier release's file with its gate, and undoes that", async () => {
-  const current = filesOf(await adopted())
-  const folder = project(asReleased(current))
-  await adopt(folder, QUICK)
-  expect(filesOf(folder)).toEqual(current)
-  await undoAdoption(folder, YES)
-  expect(filesOf(folder)).toEqual(asReleased(current))
-})
-
 it("changes nothing for -e prod in a developer's folder", async () => {
   await using prod = await startTestServer()
   const own = await adopted({ environments: `  prod: { vault: { address: "${prod.address}" } }\n` })
   const files = { ...filesOf(own), '.env': SMALL['.env'] }
   const env = { HOME: work, VAULT_ADDR: prod.address, VAULT_TOKEN: prod.rootToken.reveal() }
-  for (const cwd of [own, project(asReleased(files))]) {
+  for (const cwd of [own, project(files)]) {
     const before = filesOf(cwd)
     const { status, stderr } = await runPlenum(['adopt', '-e', 'prod', '--yes'], { cwd, env })
     expect(stderr).toMatch(/containers read dev[^]*plenum up --switch -e prod/)

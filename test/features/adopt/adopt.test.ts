@@ -90,7 +90,7 @@ it('keeps BOMs and line endings, and changes no file if one is edited during the
   const after = filesOf(folder)
   for (const path of Object.keys(files)) expect(after[path]).toMatch(/^\uFEFF(?:.*\r\n)*$/)
   expect(after['.env']).not.toContain('kanary')
-  expect(after['compose.yaml']).toMatch(/\/run\/plenum[^]*host-gateway/)
+  expect(after['compose.yaml']).toMatch(/\/run\/plenum[^]*openbao/)
   await undoAdoption(folder, YES)
   expect(filesOf(folder)).toEqual(files)
 
@@ -240,9 +240,8 @@ it('refuses to edit a submodule that has uncommitted changes', async () => {
   await expect(adopt(folder, declining)).rejects.toMatchObject({ code: 'adopt-tree-dirty' })
 })
 
-it('rejects an invalid address, uncommitted changes, and a Vault specified only by VAULT_ADDR', async () => {
+it('rejects uncommitted changes, and a Vault specified only by VAULT_ADDR', async () => {
   const folder = project(SMALL)
-  await expect(adopt(folder, { ...YES, listen: 'no address' })).rejects.toThrow('listen')
   commit(folder)
   appendFileSync(join(folder, 'dags/pit.py'), '\n')
   expect(await adopt(folder, YES).catch(describeFailure)).toMatchObject({
@@ -325,7 +324,7 @@ it('keeps the reads, values and dev servers whose findings a comment suppresses,
     'compose.yaml': composeWith(kept['compose.yaml']) + server,
     'dags/pit.py': SMALL['dags/pit.py'].replace('PIT', 'ORE') + kept['dags/pit.py'],
   })
-  await adoptAssumingTrial(folder, { ...YES, vault: 'embedded' })
+  await adoptAssumingTrial(folder, YES)
   const after = filesOf(folder)
   for (const [path, text] of Object.entries(kept)) expect(after[path]).toContain(text)
   expect(after['compose.yaml']).toContain(server)

@@ -8,13 +8,14 @@ import { checkSecretIds } from '../../../src/core/health/secret-ids.ts'
 import { renewCredentials } from '../../../src/features/credentials/renew.ts'
 import { retireCredentials } from '../../../src/features/credentials/retire.ts'
 import type { CheckResult } from '../../../src/hub/formats/check-result.ts'
-import { freePort } from '../../ports.helper.ts'
+import { useDocker } from '../../support/docker/docker.helper.ts'
 import { newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 import { verifyOpenHub } from '../../../src/api/index.ts'
 
 usePlaces()
+useDocker()
 useTeamsTarget()
 
 const WRONG = 'canary-wrong-value'
@@ -44,7 +45,7 @@ describe('verify', () => {
 hub: demo
 airflow: { version: "3.3", provider: "4.8", backend: provider, page: true }
 environments:
-  dev: { vault: embedded, containers: true, listen: "127.0.0.1:${await freePort()}", agent: { ports: { project-shop: 8301 } } }
+  dev: { vault: service, agent: { ports: { project-shop: 8301 } } }
 projects:
   shop: { variables: { region: north }, secrets: { api: { key: { generate: {} } } } }
 `,

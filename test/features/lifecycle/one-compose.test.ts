@@ -1,4 +1,4 @@
-/** Which environment a folder's compose file leads to, and the env files of a project's services. Needs no engine. */
+/** Which environment a folder's compose file leads to, and the env files of a project's services. */
 import { spawnSync } from 'node:child_process'
 import {
   existsSync,
@@ -14,12 +14,13 @@ import {
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { startTestServer } from '../../../src/api/testing.ts'
-import { freePort } from '../../ports.helper.ts'
+import { useDocker } from '../../support/docker/docker.helper.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()
+useDocker()
 
-const DEV = 'up --detach --port 0'
+const DEV = 'up'
 const PROD = 'up -e prod --yes'
 const TILL = '.plenum/compose/env/till@shop.env'
 
@@ -31,7 +32,7 @@ async function newHub(edit = (text: string) => text) {
 hub: quay
 airflow: { version: "3.3", provider: "4.8", backend: provider, compose: true }
 environments:
-  dev: { vault: embedded, containers: true, listen: "127.0.0.2:${await freePort()}" }
+  dev: { vault: service }
   prod: { vault: { address: "${prod.address}" } }
 projects:
   shop:
@@ -121,7 +122,7 @@ it("sync copies the containers' database only to the environment that they read"
 
 it('warns of the saved rows only when the containers leave an environment that Airflow writes to', async () => {
   const { run } = await newHub((text) =>
-    text.replace('backend: provider', 'backend: plenum').replace('containers: true', '$&, airflow_writes: true'),
+    text.replace('backend: provider', 'backend: plenum').replace('vault: service', '$&, airflow_writes: true'),
   )
   const warned = []
   for (const line of [DEV, PROD, `${PROD} --switch`, `${DEV} --switch`])
@@ -129,7 +130,7 @@ it('warns of the saved rows only when the containers leave an environment that A
   expect(warned).toEqual([undefined, undefined, 'dev', undefined])
 })
 
-it('a hub from an earlier release takes `up` in any order, and stays with dev once it is updated', async () => {
+it('a hub without `airflow.compose` takes `up` in any order, and stays with dev once it has the key', async () => {
   const { at, run, read } = await newHub((text) =>
     text.replace(', compose: true', '').replace('till', '').replace(', teller', ''),
   )
@@ -263,7 +264,7 @@ it('exports a file even if the data folder cannot be written', async () => {
 })
 
 const WRITING = (text: string) =>
-  text.replace('backend: provider', 'backend: plenum').replace('containers: true', '$&, airflow_writes: true')
+  text.replace('backend: provider', 'backend: plenum').replace('vault: service', '$&, airflow_writes: true')
 const writerMount = (read: (path: string) => string) =>
   /"source":"(.+?)"/.exec(read('.plenum/compose/api-server (run plenum up).yaml'))?.[1]
 

@@ -24,7 +24,7 @@ import { claimServiceStore, resetServiceStore } from './claim.ts'
 import { composeProjects } from './compose.ts'
 import { newStoreRecord } from './create.ts'
 import { containerUser, DATA_FILES } from './definition.ts'
-import { dockerOf, whyNoService } from './docker.ts'
+import { dockerOf, requireDocker } from './docker.ts'
 import { serviceFileOf, writeServiceFile } from './files.ts'
 import { machineCredentials } from './login.ts'
 import { unusedPort } from './port.ts'
@@ -216,12 +216,12 @@ describe('Docker', () => {
     ['image|pull) exit 1', /download/],
   ])('is unusable with %s', async (branch, why) => {
     fakeDocker(`case $1 in ${branch};; context) echo unix://socket;; esac`)
-    expect(await whyNoService(hub.env.all(), { pull: true, folder: hub.hub.folder })).toMatch(why)
+    await expect(requireDocker(hub.env.all(), { pull: true, folder: hub.hub.folder })).rejects.toThrow(why)
   })
 
   it('is not replaced by podman, and the reason names it', async () => {
     renameSync(at('docker'), at('podman'))
-    expect(await whyNoService(hub.env.all(), { pull: false, folder: hub.hub.folder })).toMatch(/only podman/)
+    await expect(requireDocker(hub.env.all(), { pull: false, folder: hub.hub.folder })).rejects.toThrow(/only podman/)
   })
 
   it('bounds the log with a driver that Podman has too', () => {

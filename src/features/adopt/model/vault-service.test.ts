@@ -3,8 +3,7 @@ import { parse } from 'yaml'
 import { COMPOSE_SERVICE_FILE, serviceFileName } from '../../../core/runtime/service/names.ts'
 import { readContainers } from '../../../sources/read/index.ts'
 import { type ComposeWiring, wireCompose } from './compose.ts'
-import { withService } from './environments.ts'
-import { ServiceUnfit } from './vault-service.ts'
+import { NotWirable } from './step.ts'
 
 const file = `./.plenum/compose/${COMPOSE_SERVICE_FILE}`
 const OPENBAO = { extends: { file, service: 'openbao' } }
@@ -22,8 +21,6 @@ function wireOnce(texts: readonly string[], more: Partial<ComposeWiring>): strin
     settings: new Map(),
     mounts: [],
     envFile: undefined,
-    host: undefined,
-    oldHost: undefined,
     stays: () => false,
     ...more,
   }
@@ -50,7 +47,7 @@ it.each([
   expect(services.openbao).toEqual(OPENBAO)
 })
 
-it("explains the service once, also in an earlier release's file", () => {
+it('explains the service once, also when its file changes', () => {
   const [text = ''] = wireOnce(wireOnce([AIRFLOW], {}), {})
   expect(text.match(/# The Vault that/g)).toHaveLength(1)
   expect(text).toMatch(/# .*`plenum up`.*\n {2}# .*\n {2}openbao:/)
@@ -93,32 +90,7 @@ it.each(['vault', 'openbao'])('replaces a dev server called %s, without its prof
 })
 
 it.each(['network_mode: host', 'restart: always\n  openbao:\n    image: own'])('cannot be added with %j', (lines) => {
-  expect(() => wired([AIRFLOW, `services:\n  scheduler:\n    ${lines}\n`])).toThrow(ServiceUnfit)
-})
-
-it("removes the old service, its volumes and the embedded server's host name", () => {
-  const text = `${AIRFLOW}    extra_hosts: ["old:host-gateway"]
-  openbao:
-    volumes: ["\${PLENUM_VAULT_FOLDER}/openbao:/openbao/config", "openbao-data:/openbao/file"]
-volumes:
-  openbao-data: {}
-  openbao-logs: {}
-`
-  expect(wired([text], { oldHost: 'old' })).toEqual([
-    { services: { scheduler: { image: 'apache/airflow:3.3.2', depends_on: HEALTHY }, openbao: OPENBAO } },
-  ])
-})
-
-it('leaves one environment, with the settings of the old one', () => {
-  const text = `environments:
-  dev: { vault: embedded, listen: "172.17.0.1:8200" }
-  compose: { vault: { address: "https://127.0.0.1:8220" },
-    containers: true,
-    airflow_location: { compose: { files: [a.yml] } } }
-`
-  expect(parse(withService(text, 'dev', 'compose')).environments).toEqual({
-    dev: { vault: 'service', airflow_location: { compose: { files: ['a.yml'] } } },
-  })
+  expect(() => wired([AIRFLOW, `services:\n  scheduler:\n    ${lines}\n`])).toThrow(NotWirable)
 })
 
 it("keeps Airflow's settings from a dev server that stays and shares its anchor", () => {

@@ -5,6 +5,7 @@ import { requireCurrentWiring } from '../../../core/runtime/old-wiring.ts'
 import { HUB_FILE, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { requireDocker } from '../../../core/runtime/service/docker.ts'
 import { hasEarlierStore } from '../../../core/runtime/service/earlier-store.ts'
+import { setValue } from '../../../hub/index.ts'
 import { withEnvironment } from '../model/environments.ts'
 import type { Project } from '../project/project.ts'
 
@@ -12,6 +13,8 @@ interface Options {
   readonly environment: string
   readonly dryRun?: boolean | undefined
   readonly signal: AbortSignal
+  /** Whether the project has no plenum.yaml yet. */
+  readonly isNew: boolean
 }
 
 /**
@@ -21,7 +24,7 @@ interface Options {
 export async function chooseVault(
   project: Project,
   early: OpenHub,
-  { environment, dryRun, signal, isNew }: Options & { readonly isNew: boolean },
+  { environment, dryRun, signal, isNew }: Options,
 ): Promise<((text: string) => string) | undefined> {
   requireCurrentWiring(early)
   const { kind } = early.target
@@ -32,5 +35,6 @@ export async function chooseVault(
       `set \`vault: service\` for ${environment} in ${HUB_FILE}, run ${plenum('upgrade', environment)} to move your values, and run this command again`,
     )
   await requireDocker(project.env.all(), { folder: project.folder, pull: dryRun !== true, signal })
-  return kind === 'service' ? undefined : (text) => withEnvironment(text, [environment, 'vault'], 'service')
+  if (kind === 'service') return undefined
+  return (text) => setValue(withEnvironment(text, [environment, 'vault'], 'service'), ['airflow', 'compose'], true)
 }

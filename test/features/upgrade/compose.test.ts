@@ -1,0 +1,123 @@
+/** Tests `plenum upgrade` on the Compose projects that earlier releases wired. */
+import { expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { startTestServer } from '../../../src/api/testing.ts'
+import { filesOf, useProjects } from '../../support/adopt.helper.ts'
+import { pathWithoutEngine } from '../../support/docker/docker.helper.ts'
+import { ORIGINAL } from '../../support/older-compose.helper.ts'
+import { Sample } from './compose-sample.helper.ts'
+
+useProjects()
+
+it.each([
+  ['0.1.1-embedded', 'kanary-2'],
+  ['0.2.0-embedded', 'kanary-3'],
+  ['0.4.0-embedded', 'kanary-3'],
+])('moves %s to the service, and can still undo its adoption', async (name, token) => {
+  const sample = new Sample(name)
+  const before = filesOf(sample.cwd)
+  for (const line of ['up', 'adopt --yes', 'run -- true'])
+    expect(await sample.plenum(line, 1)).toContain('`plenum upgrade`')
+  expect(await sample.plenum('show tide_token --reveal')).toBe(token)
+  expect(await sample.plenum('upgrade --dry-run', 3)).toMatch(/copy 2 entries[^]*edit .*compose\.yaml, plenum\.yaml/)
+  expect(filesOf(sample.cwd)).toEqual(before)
+
+  await sample.plenum('upgrade --yes')
+  await sample.expectCurrent()
+  await sample.plenum('up')
+  expect(await sample.plenum('show tide_token --reveal')).toBe(token)
+  expect(await sample.plenum('show tide_token --version 1 --reveal')).toBe('kanary-2')
+  expect(await sample.plenum('show harbour --reveal password')).toBe('kanary-1')
+
+  await sample.plenum('adopt --undo --yes')
+  expect(sample.read('compose.yaml')).toBe(ORIGINAL['compose.yaml'])
+  expect(sample.read('.env').replaceAll(/["']/g, '')).toBe(ORIGINAL['.env'].replace('kanary-2', token))
+})
+
+it('undoes an old adoption without an upgrade, and without Docker', async () => {
+  const sample = new Sample('0.2.0-embedded')
+  await sample.plenum('adopt --undo --yes', 0, { env: { PATH: pathWithoutEngine() } })
+  expect(sample.read('compose.yaml')).toBe(ORIGINAL['compose.yaml'])
+})
+
+it.each(['0.1.2-compose', '0.2.0-service'])('rewires a clone of %s', async (name) => {
+  const sample = new Sample(name)
+  expect(await sample.plenum('up', 1)).toContain('`plenum upgrade`')
+  await sample.plenum('upgrade --yes')
+  await sample.expectCurrent()
+})
+
+it("moves a teammate's own values, and neither serves nor fills an empty Vault before that", async () => {
+  const [first, second] = [new Sample('0.2.0-embedded'), new Sample('0.2.0-embedded')]
+  await second.plenum('set tide_token --yes', 0, { input: 'kanary-own' })
+  await first.plenum('upgrade --yes')
+  second.take(first)
+  second.edit('.env', () => ORIGINAL['.env'])
+  for (const line of ['up', 'list', 'adopt --yes']) expect(await second.plenum(line, 1)).toContain('`plenum upgrade`')
+  await second.plenum('upgrade --yes')
+  await second.plenum('up')
+  expect(await second.plenum('show tide_token --reveal')).toBe('kanary-own')
+})
+
+it.each([[['plenum.yaml', 'compose.yaml']], [['compose.yaml']]])(
+  'finishes when %j is old again, and brings back no old value',
+  async (names) => {
+    const sample = new Sample('0.4.0-embedded')
+    await sample.plenum('upgrade --yes')
+    await sample.plenum('set tide_token --yes', 0, { input: 'kanary-newer' })
+    sample.take(new Sample('0.4.0-embedded'), names)
+    await sample.plenum('upgrade --yes')
+    await sample.expectCurrent()
+    expect(await sample.plenum('show tide_token --reveal')).toBe('kanary-newer')
+  },
+)
+
+it('changes only the wiring, and keeps the name of this machine if a value has it', async () => {
+  const sample = new Sample('0.2.0-embedded')
+  const later = 'AIRFLOW_VAR_LATE_TOKEN=kanary-4\n'
+  sample.edit('.env', () => later)
+  await sample.plenum('set harbour host --yes', 0, { input: 'host.docker.internal' })
+  await sample.plenum('upgrade --yes')
+  expect([sample.read('.env'), sample.read('plenum.yaml').includes('late')]).toEqual([later, false])
+  expect(parse(sample.read('compose.yaml')).services.scheduler.extra_hosts).toHaveLength(1)
+})
+
+it.each([
+  ['start Docker', '', { PATH: pathWithoutEngine() }],
+  ['network_mode', '    network_mode: host\n', {}],
+])('changes nothing if it has to say "%s"', async (why, line, env) => {
+  const sample = new Sample('0.2.0-embedded')
+  sample.edit('compose.yaml', (text) => text.replace('    env_file', `${line}$&`))
+  const before = filesOf(sample.cwd)
+  expect(await sample.plenum('upgrade --yes', 1, { env })).toContain(why)
+  expect(filesOf(sample.cwd)).toEqual(before)
+  expect(await sample.plenum('show tide_token --reveal')).toBe('kanary-3')
+})
+
+it('only closes the embedded server if the compose file names another environment', async () => {
+  const sample = new Sample('0.2.0-embedded')
+  sample.edit('compose.yaml', (text) => text.replaceAll('/credentials/dev/', '/credentials/prod/'))
+  const before = sample.read('compose.yaml')
+  await sample.plenum('upgrade --yes', 0, { env: { PATH: pathWithoutEngine() } })
+  expect(sample.read('compose.yaml')).toBe(before)
+  expect(parse(sample.read('plenum.yaml')).environments.dev).not.toHaveProperty('containers')
+})
+
+it('serves a host whose compose file names prod, before and after dev is upgraded', async () => {
+  await using prod = await startTestServer({ mount: null, audit: false })
+  const [host, laptop] = [new Sample('0.1.1-embedded'), new Sample('0.1.1-embedded')]
+  const declared = `  prod: { vault: { address: "${prod.address}" }, containers: true }\n`
+  for (const one of [host, laptop])
+    one.edit('plenum.yaml', (text) => text.replace(/^environments:\n/m, `$&${declared}`))
+  const env = { PATH: pathWithoutEngine(), VAULT_ADDR: prod.address, VAULT_TOKEN: prod.rootToken.reveal() }
+  const kwargs = '.plenum/credentials/prod/airflow/container/backend_kwargs.json'
+  await host.plenum('promote --from dev --to prod --share-secrets --yes --trust', 0, {
+    env: { VAULT_TOKEN: env.VAULT_TOKEN },
+  })
+  await host.plenum('up -e prod --yes', 0, { env })
+  const login = JSON.parse(host.read(kwargs)).secret_id
+  await laptop.plenum('upgrade --yes')
+  host.take(laptop, ['plenum.yaml'])
+  await host.plenum('up -e prod --yes --accept-vault', 0, { env })
+  expect(JSON.parse(host.read(kwargs))).toMatchObject({ url: prod.address, secret_id: login })
+})
