@@ -2,8 +2,8 @@
 export const HUB = {
   'hub-address': {
     happened:
-      'an address or path is invalid. A Vault address must be an http or https URL. `listen` must be an IPv4 address with a port, and is allowed only for a server that Plenum runs. `airflow_credentials_dir` must be an absolute path',
-    fix: 'write the address like `https://host:8200` (without `/v1`, a query or a fragment), `listen` like `172.17.0.1:8200`, and `airflow_credentials_dir` like `/etc/plenum`',
+      'an address or path is invalid. A Vault address must be an http or https URL. `airflow_credentials_dir` must be an absolute path',
+    fix: 'write the address like `https://host:8200` (without `/v1`, a query or a fragment), and `airflow_credentials_dir` like `/etc/plenum`',
   },
   'hub-maintenance': {
     happened: "the environment's `maintenance` settings are missing or invalid",

@@ -18,43 +18,36 @@ const WIRED = {
   },
 }
 
-export class Sample {
-  readonly cwd = project({ '.env': '', '.gitignore': '.env\n', 'dags/tides.py': '' })
+export type Sample = ReturnType<typeof sampleOf>
 
-  constructor(name: string) {
-    unpackSample(name, this.cwd, work)
-  }
-
-  async plenum(line: string, wanted = 0, { input = '', env = {} } = {}): Promise<string> {
-    const { status, stdout, stderr } = await runPlenum(line.split(' '), {
-      cwd: this.cwd,
-      env: { HOME: work, ...env },
-      input,
-    })
+export function sampleOf(name: string) {
+  const cwd = project({ '.env': '', '.gitignore': '.env\n', 'dags/tides.py': '' })
+  unpackSample(name, cwd, work)
+  const read = (file: string): string => readFileSync(join(cwd, file), 'utf8')
+  const plenum = async (line: string, wanted = 0, { input = '', env = {} } = {}): Promise<string> => {
+    const { status, stdout, stderr } = await runPlenum(line.split(' '), { cwd, env: { HOME: work, ...env }, input })
     expect(status, `${line}\n${stdout}${stderr}`).toBe(wanted)
-    if (!line.includes('--reveal')) expect(stdout + stderr).not.toContain('kanary')
-    return wanted === 0 && line.includes('--reveal') ? stdout.trim() : stdout + stderr
+    if (line.includes('--reveal')) return stdout.trim()
+    expect(stdout + stderr).not.toContain('kanary')
+    return stdout + stderr
   }
+  const edit = (file: string, change: (text: string) => string): void =>
+    writeFileSync(join(cwd, file), change(read(file)))
+  return { cwd, read, plenum, edit }
+}
 
-  read = (name: string): string => readFileSync(join(this.cwd, name), 'utf8')
-  edit = (name: string, change: (text: string) => string): void =>
-    writeFileSync(join(this.cwd, name), change(this.read(name)))
+/** Copies files as `git pull` does. */
+export function pull(to: Sample, from: Sample, files = ['plenum.yaml', 'compose.yaml']): void {
+  for (const file of files) to.edit(file, () => from.read(file))
+}
 
-  /** As `git pull` does. */
-  take(other: Sample, names = ['plenum.yaml', 'compose.yaml']): void {
-    for (const name of names) writeFileSync(join(this.cwd, name), other.read(name))
-  }
-
-  async expectCurrent(): Promise<void> {
-    expect(parse(this.read('compose.yaml'))).toMatchObject(WIRED)
-    expect(this.read('compose.yaml') + this.read('.env')).not.toMatch(
-      /plenum-up|extra_hosts|credentials\/|PLENUM_|:\?|-data/,
-    )
-    const { airflow, environments } = parse(this.read('plenum.yaml'))
-    expect([airflow, environments]).toEqual([
-      expect.objectContaining({ backend: 'plenum', compose: true }),
-      { dev: { vault: 'service', airflow_location: { compose: { files: ['compose.yaml'] } } } },
-    ])
-    expect(await this.plenum('upgrade')).toContain('already up to date')
-  }
+export async function expectCurrent({ read, plenum }: Sample): Promise<void> {
+  expect(parse(read('compose.yaml'))).toMatchObject(WIRED)
+  expect(read('compose.yaml') + read('.env')).not.toMatch(/plenum-up|extra_hosts|credentials\/|PLENUM_|:\?|-data/)
+  const { airflow, environments } = parse(read('plenum.yaml'))
+  expect([airflow, environments]).toEqual([
+    expect.objectContaining({ backend: 'plenum', compose: true }),
+    { dev: { vault: 'service', airflow_location: { compose: { files: ['compose.yaml'] } } } },
+  ])
+  expect(await plenum('upgrade')).toContain('already up to date')
 }

@@ -5,7 +5,7 @@ import { startTestServer } from '../../../src/api/testing.ts'
 import { filesOf, useProjects } from '../../support/adopt.helper.ts'
 import { pathWithoutEngine } from '../../support/docker/docker.helper.ts'
 import { ORIGINAL } from '../../support/older-compose.helper.ts'
-import { Sample } from './compose-sample.helper.ts'
+import { expectCurrent, pull, sampleOf } from './compose-sample.helper.ts'
 
 useProjects()
 
@@ -14,7 +14,7 @@ it.each([
   ['0.2.0-embedded', 'kanary-3'],
   ['0.4.0-embedded', 'kanary-3'],
 ])('moves %s to the service, and can still undo its adoption', async (name, token) => {
-  const sample = new Sample(name)
+  const sample = sampleOf(name)
   const before = filesOf(sample.cwd)
   for (const line of ['up', 'adopt --yes', 'run -- true'])
     expect(await sample.plenum(line, 1)).toContain('`plenum upgrade`')
@@ -23,7 +23,7 @@ it.each([
   expect(filesOf(sample.cwd)).toEqual(before)
 
   await sample.plenum('upgrade --yes')
-  await sample.expectCurrent()
+  await expectCurrent(sample)
   await sample.plenum('up')
   expect(await sample.plenum('show tide_token --reveal')).toBe(token)
   expect(await sample.plenum('show tide_token --version 1 --reveal')).toBe('kanary-2')
@@ -35,23 +35,23 @@ it.each([
 })
 
 it('undoes an old adoption without an upgrade, and without Docker', async () => {
-  const sample = new Sample('0.2.0-embedded')
+  const sample = sampleOf('0.2.0-embedded')
   await sample.plenum('adopt --undo --yes', 0, { env: { PATH: pathWithoutEngine() } })
   expect(sample.read('compose.yaml')).toBe(ORIGINAL['compose.yaml'])
 })
 
 it.each(['0.1.2-compose', '0.2.0-service'])('rewires a clone of %s', async (name) => {
-  const sample = new Sample(name)
+  const sample = sampleOf(name)
   expect(await sample.plenum('up', 1)).toContain('`plenum upgrade`')
   await sample.plenum('upgrade --yes')
-  await sample.expectCurrent()
+  await expectCurrent(sample)
 })
 
 it("moves a teammate's own values, and neither serves nor fills an empty Vault before that", async () => {
-  const [first, second] = [new Sample('0.2.0-embedded'), new Sample('0.2.0-embedded')]
+  const [first, second] = [sampleOf('0.2.0-embedded'), sampleOf('0.2.0-embedded')]
   await second.plenum('set tide_token --yes', 0, { input: 'kanary-own' })
   await first.plenum('upgrade --yes')
-  second.take(first)
+  pull(second, first)
   second.edit('.env', () => ORIGINAL['.env'])
   for (const line of ['up', 'list', 'adopt --yes']) expect(await second.plenum(line, 1)).toContain('`plenum upgrade`')
   await second.plenum('upgrade --yes')
@@ -62,18 +62,18 @@ it("moves a teammate's own values, and neither serves nor fills an empty Vault b
 it.each([[['plenum.yaml', 'compose.yaml']], [['compose.yaml']]])(
   'finishes when %j is old again, and brings back no old value',
   async (names) => {
-    const sample = new Sample('0.4.0-embedded')
+    const sample = sampleOf('0.4.0-embedded')
     await sample.plenum('upgrade --yes')
     await sample.plenum('set tide_token --yes', 0, { input: 'kanary-newer' })
-    sample.take(new Sample('0.4.0-embedded'), names)
+    pull(sample, sampleOf('0.4.0-embedded'), names)
     await sample.plenum('upgrade --yes')
-    await sample.expectCurrent()
+    await expectCurrent(sample)
     expect(await sample.plenum('show tide_token --reveal')).toBe('kanary-newer')
   },
 )
 
 it('changes only the wiring, and keeps the name of this machine if a value has it', async () => {
-  const sample = new Sample('0.2.0-embedded')
+  const sample = sampleOf('0.2.0-embedded')
   const later = 'AIRFLOW_VAR_LATE_TOKEN=kanary-4\n'
   sample.edit('.env', () => later)
   await sample.plenum('set harbour host --yes', 0, { input: 'host.docker.internal' })
@@ -86,7 +86,7 @@ it.each([
   ['start Docker', '', { PATH: pathWithoutEngine() }],
   ['network_mode', '    network_mode: host\n', {}],
 ])('changes nothing if it has to say "%s"', async (why, line, env) => {
-  const sample = new Sample('0.2.0-embedded')
+  const sample = sampleOf('0.2.0-embedded')
   sample.edit('compose.yaml', (text) => text.replace('    env_file', `${line}$&`))
   const before = filesOf(sample.cwd)
   expect(await sample.plenum('upgrade --yes', 1, { env })).toContain(why)
@@ -95,7 +95,7 @@ it.each([
 })
 
 it('only closes the embedded server if the compose file names another environment', async () => {
-  const sample = new Sample('0.2.0-embedded')
+  const sample = sampleOf('0.2.0-embedded')
   sample.edit('compose.yaml', (text) => text.replaceAll('/credentials/dev/', '/credentials/prod/'))
   const before = sample.read('compose.yaml')
   await sample.plenum('upgrade --yes', 0, { env: { PATH: pathWithoutEngine() } })
@@ -105,7 +105,7 @@ it('only closes the embedded server if the compose file names another environmen
 
 it('serves a host whose compose file names prod, before and after dev is upgraded', async () => {
   await using prod = await startTestServer({ mount: null, audit: false })
-  const [host, laptop] = [new Sample('0.1.1-embedded'), new Sample('0.1.1-embedded')]
+  const [host, laptop] = [sampleOf('0.1.1-embedded'), sampleOf('0.1.1-embedded')]
   const declared = `  prod: { vault: { address: "${prod.address}" }, containers: true }\n`
   for (const one of [host, laptop])
     one.edit('plenum.yaml', (text) => text.replace(/^environments:\n/m, `$&${declared}`))
@@ -117,7 +117,7 @@ it('serves a host whose compose file names prod, before and after dev is upgrade
   await host.plenum('up -e prod --yes', 0, { env })
   const login = JSON.parse(host.read(kwargs)).secret_id
   await laptop.plenum('upgrade --yes')
-  host.take(laptop, ['plenum.yaml'])
+  pull(host, laptop, ['plenum.yaml'])
   await host.plenum('up -e prod --yes --accept-vault', 0, { env })
   expect(JSON.parse(host.read(kwargs))).toMatchObject({ url: prod.address, secret_id: login })
 })
