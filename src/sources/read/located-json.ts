@@ -94,8 +94,9 @@ function parse(text: string): { root: YamlNode | undefined; duplicates: { line: 
         const written = isPlain ? text.slice(offset, offset + length) : stringAt(offset, length)
         attach({ kind: 'scalar', text: written, isPlain, tag: undefined }, pointAt(line, column), line + 1)
       },
-      onError(code, _offset, _length, line, column) {
-        throw new JsonProblem(PROBLEMS[printParseErrorCode(code)] ?? 'invalid JSON', pointAt(line, column))
+      onError(code, offset, _length, line, column) {
+        const message = commonMistake(text, offset) ?? PROBLEMS[printParseErrorCode(code)] ?? 'invalid JSON'
+        throw new JsonProblem(message, pointAt(line, column))
       },
     },
     { disallowComments: true },
@@ -109,6 +110,14 @@ function nodeOf({ members }: Container): YamlNode {
     : { kind: 'map', entries: members, tag: undefined }
 }
 
+function commonMistake(text: string, offset: number): string | undefined {
+  const [before, after] = [text.slice(0, offset).trimEnd(), text.slice(offset)]
+  if (before === '' && after === '') return 'the JSON is empty'
+  if (/^(?:#|\/[/*])/.test(after)) return 'comments are not allowed in JSON'
+  if (after.startsWith('```')) return 'unexpected Markdown code fence (```) in JSON'
+  return before.endsWith(',') && /^[\]}]/.test(after) ? 'a trailing comma is not allowed in JSON' : undefined
+}
+
 const PROBLEMS: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> = {
   InvalidSymbol: 'expected a JSON value, or a key in double quotes',
   ValueExpected: 'expected a JSON value',
@@ -118,7 +127,6 @@ const PROBLEMS: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> 
   CloseBraceExpected: 'expected "}"',
   CloseBracketExpected: 'expected "]"',
   EndOfFileExpected: 'unexpected text after the end of the JSON',
-  InvalidCommentToken: 'comments are not allowed in JSON',
   UnexpectedEndOfString: 'a JSON string has no closing quote on its line',
   InvalidEscapeCharacter: 'a JSON string contains an invalid escape',
 }
