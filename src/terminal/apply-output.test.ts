@@ -14,7 +14,7 @@ const failed: NotDone = {
   action: 'update',
   address: 'connection:x',
   status: 'failed',
-  text: '403 permission denied',
+  message: '403 permission denied',
   hint: 'use another token',
 }
 
