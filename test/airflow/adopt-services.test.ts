@@ -75,6 +75,9 @@ it.each(AIRFLOW_LINES)(
   async (line) => {
     const folder = project({
       ...SMALL,
+      // Airflow has a database, but its container does not start.
+      'compose.yaml': `${SMALL['compose.yaml']}    volumes: [./home:/opt/airflow]\n`,
+      'home/airflow.db': '',
       'dags/pit.py': dagWith('Variable.get("version"), BaseHook.get_connection("harbour")'),
     })
     const step = (await adopt(folder, YES)).notes.find(({ kind }) => kind === 'database')

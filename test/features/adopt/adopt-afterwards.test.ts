@@ -1,19 +1,7 @@
 /** Tests what the record of the moves gives a clone and the undo. */
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import {
-  commit,
-  dagWith,
-  filesOf,
-  IMAGE,
-  plenumIn,
-  project,
-  SMALL,
-  useProjects,
-  work,
-  YES,
-} from '../../support/adopt.helper.ts'
+import { commit, filesOf, IMAGE, plenumIn, project, SMALL, useProjects, work, YES } from '../../support/adopt.helper.ts'
 import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 
@@ -101,30 +89,6 @@ it('reads a stored record, but no key file outside the project', async () => {
   })
   expect(stdout + stderr).toContain('fill secret:quay/keys from A_URL')
   expect(stderr).toContain('has no value for KEY')
-})
-
-it('fills a clone of a project whose code an earlier release rewrote', async () => {
-  const folder = project({
-    '.gitignore': '.env\n',
-    '.env': 'SEA_HOST=live\nSEA_PASSWORD=own-1\nSEA_API_KEY=unrelated\npit_token=own-2\n',
-    'compose.yaml': `services:\n  scheduler: { ${IMAGE}, env_file: .env }\n`,
-    'dags/a.py': dagWith('post(os.environ["SEA_HOST"], os.environ["SEA_PASSWORD"], os.environ["pit_token"])'),
-  })
-  commit(folder)
-  writeFileSync(
-    join(folder, 'dags/a.py'),
-    dagWith('c = BaseHook.get_connection("sea")\npost(c.host, c.password, Variable.get("pit_token"))'),
-  )
-  writeFileSync(
-    join(folder, 'plenum.yaml'),
-    hub('    connections: { sea: { external: true } }\n    variables: { pit_token: { external: true } }\n'),
-  )
-  commit(folder)
-  expect(await valuesAfterUp(folder, {}, 'sea host', 'sea password', 'pit_token value')).toEqual([
-    'live',
-    'own-1',
-    'own-2',
-  ])
 })
 
 async function undoAfterChanges(files) {

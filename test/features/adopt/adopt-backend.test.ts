@@ -5,16 +5,7 @@ import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { BACKEND, PLENUM_BACKEND } from '../../../src/airflow/settings.ts'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
-import {
-  composeWith,
-  DIRTY,
-  filesOf,
-  IMAGE,
-  plenumIn,
-  project,
-  SMALL,
-  useProjects,
-} from '../../support/adopt.helper.ts'
+import { composeWith, DIRTY, filesOf, IMAGE, project, SMALL, useProjects } from '../../support/adopt.helper.ts'
 
 useProjects()
 
@@ -76,15 +67,9 @@ it("lets the user overrule a doubt once, or choose the provider's class", async 
   expect((await adopted(project(files), { backend: 'provider' })).choice).toEqual(['provider', BACKEND, undefined])
 })
 
-it('switches a project without the key only if its containers will be asked', async () => {
+it('switches a project without the key', async () => {
   const folder = project(SMALL)
   await adopted(folder, { backend: 'provider' })
   writeFileSync(join(folder, 'plenum.yaml'), filesOf(folder)['plenum.yaml'].replace(/ *backend: provider.*\n/, ''))
-  expect((await adopted(folder)).choice).toEqual([undefined, BACKEND, undefined])
-  const { status, text } = await plenumIn(folder, 'status')
-  expect([status, text]).toEqual([1, expect.stringContaining('`plenum adopt')])
-  const { files } = await adopt(folder, { ...DIRTY, dryRun: true })
-  expect(files.map(({ diff }) => diff).join()).toMatch(
-    /^(?=[^]*\+ +backend: plenum)(?=[^]*\+.*plenum_airflow\.backend)/,
-  )
+  expect((await adopted(folder)).choice).toEqual(['plenum', PLENUM_BACKEND, '/run/plenum'])
 })

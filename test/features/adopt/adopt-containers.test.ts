@@ -97,7 +97,7 @@ it("fills a clone from each service's own variables", async () => {
   commit(clone)
   for (const path of ['compose.yaml', 'plenum.yaml']) writeFileSync(join(clone, path), filesOf(folder)[path])
   commit(clone)
-  await adopt(clone, QUICK)
+  expect(await runPlenum(['up'], { cwd: clone, env: { HOME: work } })).toMatchObject({ status: 0 })
   expect(delivered(clone)).toEqual(delivered(folder))
 })
 

@@ -183,17 +183,22 @@ it('changes nothing for an airflow.cfg that Airflow writes after the adoption', 
   expect(filesOf(folder)).toEqual({ ...PLAIN, 'home/airflow.cfg': WRITTEN_BY_AIRFLOW })
 })
 
-it('keeps serving a project that was connected through its airflow.cfg, and can undo that', async () => {
+it('serves a project that is connected through its airflow.cfg, and never edits that file', async () => {
   const kwargs = 'backend_kwargs_cmd = cat /moved/.plenum/credentials/dev/airflow/backend_kwargs.json'
   const files = {
     ...PLAIN,
     'airflow.cfg': `[secrets]\nbackend = ${BACKEND}\n${kwargs}\n`,
-    'plenum.yaml': 'version: 1\nhub: quay\nairflow: { version: "2.11", provider: "4.7" }\nprojects: { pit: {} }\n',
+    'plenum.yaml':
+      'version: 1\nhub: quay\nairflow: { version: "2.11", provider: "4.7", backend: provider }\nprojects: { pit: {} }\n',
   }
   const [folder, options] = [project(files), optionsWith(project(virtualenv()))]
+  expect((await adopt(folder, options)).left[0]?.text).toContain('credentials of another folder')
+  expect(filesOf(folder)).toEqual(files)
+  files['airflow.cfg'] = files['airflow.cfg'].replace('/moved', folder)
+  writeFileSync(join(folder, 'airflow.cfg'), files['airflow.cfg'])
   const { adopted, next } = await adopt(folder, options)
   expect([adopted, next.at(-1)]).toEqual([true, expect.stringMatching(/^airflow standalone/)])
-  expect(filesOf(folder)['airflow.cfg']).toContain(`cat ${folder}/.plenum/credentials/dev/airflow/`)
+  expect(filesOf(folder)['airflow.cfg']).toBe(files['airflow.cfg'])
   expect(readFileSync(join(storesOf(folder, options.processEnv), 'started-by'), 'utf8')).toBe('up\n')
   await undoAdoption(folder, options)
   expect(filesOf(folder)).toEqual(files)

@@ -91,7 +91,10 @@ it('connects only the named services, and remembers them', async () => {
   expect(again).toMatchObject({ status: 'unchanged', services: { airflow: ['engine'] } })
 
   await adoptAssumingTrial(folder, { ...named, airflowService: ['engine', 'notebook'] })
-  expect((await adoptAssumingTrial(folder, YES)).services).toEqual({ airflow: ['engine', 'notebook'], others: [] })
+  expect((await adoptAssumingTrial(folder, YES)).services).toEqual({
+    airflow: ['engine', 'notebook'],
+    others: ['openbao'],
+  })
   await undoAdoption(folder, YES)
   expect(filesOf(folder)).toEqual(UNRECOGNIZED)
 })

@@ -117,6 +117,7 @@ it('restores a folder that has moved', async () => {
   const folder = project(SMALL)
   await adopt(folder, { ...YES, skip: ['proof'] })
   renameSync(folder, `${folder}-moved`)
+  expect(await plenumIn(`${folder}-moved`, 'up', '--trust')).toMatchObject({ status: 0 })
   expect(await plenumIn(`${folder}-moved`, 'adopt', '--undo', '--yes')).toMatchObject({ status: 0 })
   expect(filesOf(`${folder}-moved`)).toEqual(SMALL)
 })

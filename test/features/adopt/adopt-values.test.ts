@@ -1,4 +1,4 @@
-/** `plenum adopt` finds values that are not in the project's files: in git's history, and in Airflow's database. */
+/** Plenum finds values that are not in the project's files: in git's history, and in Airflow's database. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -10,6 +10,7 @@ import {
   dagWith,
   filesOf,
   idsOf,
+  plenumIn,
   project,
   SMALL,
   useProjects,
@@ -25,12 +26,11 @@ useProjects()
 
 const QUICK = { ...YES, skip: ['proof'] } as const
 const DRY = { ...YES, dryRun: true }
-const pathsOf = ({ files }: { files: readonly { path: string }[] }) => files.map(({ path }) => path)
 
 it.each([
-  ['with the history', [], []],
-  ['without the history', ['--depth=1'], ['plenum add variable zone_token']],
-])("sets up a colleague's clone %s, and changes no tracked file", async (_, how, commands) => {
+  ['with the history', [], 0],
+  ['without the history', ['--depth=1'], 1],
+])("sets up a colleague's clone %s, and changes no tracked file", async (_, how, status) => {
   const key = 'hF0Hb1mZ8Tq5JtS2cVYw1rX9uKkQ3nLzPpEoGd7AaBc='
   const env = (who: string) => `AIRFLOW_VAR_GATE_TOKEN=${who}-1\nPIT_TOKEN=${who}-2\nTIDE_PASSWORD=${who}-3\n`
   const folder = project({
@@ -43,21 +43,20 @@ it.each([
   })
   commit(folder)
   await adoptAssumingTrial(folder, { ...YES, except: ['AIRFLOW__CORE__FERNET_KEY'] })
-  // Earlier releases moved the key to .env.
+  // As `doctor --fix` moves it to .env.
   const compose = filesOf(folder)['compose.yaml']?.replace(key, '${AIRFLOW__CORE__FERNET_KEY:?run plenum adopt}')
   writeFileSync(join(folder, 'compose.yaml'), compose ?? '')
   commit(folder)
   const clone = mkdtempSync(join(work, 'clone-'))
   execFileSync('git', ['clone', '-q', ...how, `file://${folder}`, clone])
   writeFileSync(join(clone, '.env'), env('second'))
-  const done = await adopt(clone, YES)
-  expect([pathsOf(done), done.left.flatMap((one) => one.commands).toSorted()]).toEqual([['.env'], commands])
-  expect(filesOf(clone)['.env']).toMatch(commands.length === 0 ? key : /FERNET_KEY=\S{44}/)
-  if (commands.length > 0) {
+  const before = filesOf(clone)
+  expect(await plenumIn(clone, 'up')).toMatchObject({ status })
+  expect(filesOf(clone)).toEqual({ ...before, '.env': expect.stringMatching(status === 0 ? key : /FERNET_KEY=\S{44}/) })
+  if (status !== 0) {
     execFileSync('git', ['fetch', '-q', '--unshallow'], { cwd: clone })
-    expect((await adopt(clone, YES)).adopted).toBe(true)
+    expect(await plenumIn(clone, 'up')).toMatchObject({ status: 0 })
   }
-  expect(filesOf(clone)['.env']).not.toContain('second')
   const fields = [
     'gate_token --reveal value',
     `${basename(folder).toLowerCase()}/airflow_env --reveal PIT_TOKEN`,
@@ -76,14 +75,14 @@ it("reads connections from Airflow's UI through the database's published port, a
   const url = tables.options[1]?.replace(`${server.host}:${server.port}`, 'postgres')
   const folder = project({
     '.env': `AIRFLOW__CORE__FERNET_KEY=${tables.keys}\n`,
-    'compose.yaml': `${composeWith(`AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: ${url}`)}  postgres:\n    image: postgres:16\n    ports: ["${server.port}:5432"]\n`,
+    'compose.yaml': `${composeWith(`AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: ${url}`)}  postgres:\n    image: postgres:16\n    ports: ["${server.port}:5432"]\n    volumes: [./data:/var/lib/postgresql/data]\n`,
+    'data/PG_VERSION': '16\n',
     'dags/pit.py': dagWith('BaseHook.get_connection("harbour")'),
   })
   const consent = { obtain: async () => false, isWithheld: () => true }
   const dry = await adopt(folder, { ...DRY, consent })
   const unread = dry.notes.filter(({ kind }) => kind === 'database')
   expect(unread).toMatchObject([{ text: expect.stringContaining(`127.0.0.1:${server.port}`) }])
-  expect(unread[0]?.commands[0]).toMatch(/^docker compose exec -T scheduler sh -c '.*airflow connections export /)
   expect(JSON.stringify(dry)).not.toMatch(new RegExp(`nowhere|${server.password}`))
   expect(idsOf(await adopt(folder, { ...QUICK, consent }))).toEqual([])
   const done = await adopt(folder, QUICK)

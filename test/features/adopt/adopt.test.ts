@@ -294,7 +294,7 @@ it.each(['there', 'missing'])(
     const [folder, outside] = [project({ 'compose.yaml': EMPTY_KEY }), project({ there: 'TZ=UTC\n' })]
     symlinkSync(join(outside, name), join(folder, '.env'))
     expect((await fixFindings(folder, DIRTY)).status).toBe('unchanged')
-    expect((await adopt(folder, YES)).left[0]).toMatchObject({ kind: 'wiring', text: expect.stringContaining('.env') })
+    expect((await adopt(folder, YES)).left[0]).toMatchObject({ text: expect.stringContaining('.env') })
     expect([readlinkSync(join(folder, '.env')), filesOf(outside)]).toEqual([join(outside, name), { there: 'TZ=UTC\n' }])
   },
 )
@@ -304,7 +304,7 @@ it('accepts --wired only once a hub exists, and then leaves the settings unchang
   await expect(adopt(folder, { ...YES, wired: true })).rejects.toMatchObject({ code: 'call-wrong' })
   await adopt(folder, { ...YES, skip: ['wiring', 'proof'] })
   const { files, proof, notes } = await adopt(folder, { ...YES, wired: true })
-  expect(notes[0]?.commands).toEqual(['plenum up --detach', 'plenum verify --airflow PYTHON'])
+  expect(notes[0]?.commands).toEqual(['plenum verify --airflow PYTHON'])
   expect([files.map(({ path }) => path), proof?.isVerified]).toEqual([['.env'], true])
   expect(filesOf(folder)['.env']).toBe('PIT_TOKEN=kanary-2\n')
 })

@@ -43,7 +43,7 @@ export function pull(to: Sample, from: Sample, files = ['plenum.yaml', 'compose.
 
 export async function expectCurrent({ read, plenum }: Sample): Promise<void> {
   expect(parse(read('compose.yaml'))).toMatchObject(WIRED)
-  expect(read('compose.yaml') + read('.env')).not.toMatch(/plenum-up|extra_hosts|credentials\/|PLENUM_|:\?|-data/)
+  expect(read('compose.yaml') + read('.env')).not.toMatch(/plenum-up|credentials\/|PLENUM_|:\?|-data/)
   const { airflow, environments } = parse(read('plenum.yaml'))
   expect([airflow, environments]).toEqual([
     expect.objectContaining({ backend: 'plenum', compose: true }),

@@ -19,11 +19,12 @@ it.each([
   for (const line of ['up', 'adopt --yes', 'run -- true'])
     expect(await sample.plenum(line, 1)).toContain('`plenum upgrade`')
   expect(await sample.plenum('show tide_token --reveal')).toBe(token)
-  expect(await sample.plenum('upgrade --dry-run', 3)).toMatch(/copy 2 entries[^]*edit .*compose\.yaml, plenum\.yaml/)
+  expect(await sample.plenum('upgrade --dry-run')).toMatch(/copy 2 entries[^]*edit .*compose\.yaml, plenum\.yaml/)
   expect(filesOf(sample.cwd)).toEqual(before)
 
   await sample.plenum('upgrade --yes')
   await expectCurrent(sample)
+  expect(sample.read('compose.yaml')).not.toContain('extra_hosts')
   await sample.plenum('up')
   expect(await sample.plenum('show tide_token --reveal')).toBe(token)
   expect(await sample.plenum('show tide_token --version 1 --reveal')).toBe('kanary-2')
@@ -115,6 +116,7 @@ it('serves a host whose compose file names prod, before and after dev is upgrade
     env: { VAULT_TOKEN: env.VAULT_TOKEN },
   })
   await host.plenum('up -e prod --yes', 0, { env })
+  await host.plenum('credentials renew airflow -e prod', 0, { env })
   const login = JSON.parse(host.read(kwargs)).secret_id
   await laptop.plenum('upgrade --yes')
   pull(host, laptop, ['plenum.yaml'])

@@ -35,12 +35,12 @@ import type { Project } from '../project/project.ts'
 import { provide } from '../provider/provide.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
 import { routeToVault, type VaultRoute } from './reach-vault.ts'
-import { isInside } from '../../../base/system/programs.ts'
+import { isInside, realPath } from '../../../base/system/programs.ts'
 import { requireSameEnvironment, withChosenLayout } from './choose-layout.ts'
 import { wireListedServices } from '../env/wire-containers.ts'
 import { wireWriter } from './wire-writer.ts'
 import { commandLine, plenum } from '../../../base/findings/command-line.ts'
-import { roleFoldersIn } from '../../../core/workloads/role-folders.ts'
+import { isOfOwner, type RoleFolder, roleFoldersIn } from '../../../core/workloads/role-folders.ts'
 
 export type ConnectOptions = Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
 
@@ -145,11 +145,18 @@ export async function connect(
 const CANNOT_WAIT =
   'before 2.6.2, Airflow cannot wait for Vault. If Docker restarts it after a reboot, tasks may get old database rows or defaults until Vault is back. Upgrade Airflow, or remove its restart policy'
 
-/** Adopt does not edit airflow.cfg, so its settings must already be this environment's. @throws {NotEditable} */
-function requireOwnConfig({ draft, deployment }: Project, { environment }: OpenHub): void {
+/** Adopt does not edit airflow.cfg, so its settings must already be this folder's and environment's. @throws {NotWirable} */
+function requireOwnConfig({ draft, deployment, folder }: Project, { environment }: OpenHub): void {
   const [cfg = ''] = deployment.files
-  const named = roleFoldersIn([draft.read(cfg)]).find((one) => one.environment !== environment)
-  if (named !== undefined) throw new NotEditable(`${cfg} has the settings of environment ${named.environment}`)
+  const owner = { folders: [folder, realPath(folder)], environment, teams: new Map() }
+  // A shell command may build the path from the location of airflow.cfg.
+  const isOwn = (one: RoleFolder): boolean =>
+    isOfOwner(one, owner) || (one.environment === environment && /\$\{AIRFLOW_CONFIG.*$/.test(one.prefix))
+  if (!roleFoldersIn([draft.read(cfg)]).every(isOwn))
+    throw new NotWirable(`${cfg} names the credentials of another folder or environment. Replace its settings`, [
+      commandLine('airflow config cfg', environment),
+      rerunAdopt(),
+    ])
 }
 
 function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {
