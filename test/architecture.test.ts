@@ -64,7 +64,7 @@ const TABLE = parseTable({
   'server/engines': 'lru-cache',
   'server/engines/system': 'server/policy server/token',
   'server/hcl': '',
-  'server/http': 'server/core server/logical node:buffer node:events node:http node:https node:net node:stream',
+  'server/http': 'server/core server/logical node:buffer node:events node:http node:net node:stream',
   'server/identity': 'node:crypto lru-cache',
   'server/logical': 'node:net',
   'server/policy': 'server/hcl lru-cache',

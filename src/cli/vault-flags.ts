@@ -1,6 +1,6 @@
 /** Rejects the flags of `vault server` after `plenum server`. */
-import { builtInServerError } from '../base/findings/built-in-server.ts'
 import { usageError } from '../base/findings/failure.ts'
+import { builtInServerError } from '../core/systemd/built-in-server.ts'
 
 /** @throws {CommandError} */
 export function rejectVaultFlags([command, ...words]: readonly string[]): void {

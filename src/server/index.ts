@@ -12,8 +12,6 @@ import {
   type DirectAnswer,
   type DirectRequest,
   type FaultSource,
-  type ContainerListener,
-  type HttpLayer,
   type HttpLimits,
   listen,
 } from './http/index.ts'
@@ -29,7 +27,6 @@ export interface ServerOptions {
     | { readonly kind: 'lmdb'; readonly folder: string }
   /** A port for plain HTTP on 127.0.0.1. Use 0 to pick a free port. If omitted, the server has no listener. */
   readonly port?: number | undefined
-  readonly listeners?: readonly ContainerListener[] | undefined
   readonly limits?: Partial<HttpLimits> | undefined
   /** Absolute paths of the folders in which audit files are allowed. Default: none. */
   readonly auditFolders?: readonly string[] | undefined
@@ -100,11 +97,9 @@ export async function startServer(options: ServerOptions): Promise<EmbeddedServe
   const { port, limits, testOnlyFaults } = options
   const onInternalError = (error: unknown): void => options.report?.({ kind: 'internal-error', error, requestId: '' })
   const core = openCore(options)
-  const more: HttpLayer[] = []
   try {
     const local: LocalServer = { answer: createDirectHandler(core, onInternalError) }
     await options.beforeListen?.(core, local)
-    for (const one of options.listeners ?? []) more.push(await listen(core, { ...one, onInternalError }))
     const http = port === undefined ? undefined : await listen(core, { port, limits, onInternalError, testOnlyFaults })
     return {
       address: http?.address ?? '',
@@ -112,12 +107,10 @@ export async function startServer(options: ServerOptions): Promise<EmbeddedServe
       ...local,
       async close() {
         await http?.close()
-        for (const one of more) await one.close()
         await core.close()
       },
     }
   } catch (error) {
-    for (const one of more) await one.close()
     await core.close()
     throw error
   }

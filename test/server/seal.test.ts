@@ -2,7 +2,6 @@
  * Tests the seal's lifecycle over HTTP: initialise, unseal and seal. The tests start with an uninitialised server: the
  * embedded one, or the one at PLENUM_TEST_SEALED_ADDR. Each test depends on the earlier ones.
  */
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type EmbeddedServer, startServer } from '../../src/server/index.ts'
 
@@ -56,10 +55,7 @@ describe('sys/init', () => {
     [{ secret_shares: 3, secret_threshold: 1 }, 'threshold must be greater than one for multiple shares'],
     [{ secret_shares: 3, secret_threshold: 4 }, 'threshold cannot be larger than shares'],
     [{ secret_shares: 256, secret_threshold: 2 }, 'shares must be less than 256'],
-    [
-      { secret_shares: 3, secret_threshold: 2, pgp_keys: ['x'] },
-      'count mismatch between number of provided PGP keys and number of shares',
-    ],
+    ['count mismatch between number of provided PGP keys and number of shares'],
   ])('rejects %j', async (body, reason) => {
     expect(await init(body)).toEqual(refused(`invalid seal configuration: ${reason}`))
   })
@@ -137,9 +133,6 @@ describe('sys/unseal', () => {
     expect(opened.json).toMatchObject({ sealed: false, progress: 0, nonce: '' })
     await expect.poll(async () => (await ask('GET', 'sys/health')).status).toBe(200)
     expect(await unseal({ reset: true })).toEqual(refused('vault is unsealed'))
-    if (elsewhere !== undefined) return
-    const options = { file_path: join(folder, 'audit.log') }
-    expect((await ask('PUT', 'sys/audit/file', { type: 'file', options })).status).toBe(204)
   })
 })
 

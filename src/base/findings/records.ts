@@ -47,10 +47,6 @@ export const RECORDS = {
     happened: 'a stored token cannot be read',
     fix: 'restore the store from a backup',
   },
-  'token-role-record': {
-    happened: 'a stored token role cannot be read',
-    fix: 'restore the store from a backup',
-  },
   'approle-record': {
     happened: 'a stored AppRole role or secret ID cannot be read, so it cannot be used to log in',
     fix: 'restore the store from a backup',

@@ -1,8 +1,8 @@
 /** The record that `plenum server install` leaves on a host, for the other commands that run there. */
 import * as z from 'zod'
-import { builtInServerError } from '../../base/findings/built-in-server.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { readStoredRecord } from '../../base/text/index.ts'
+import { builtInServerError } from './built-in-server.ts'
 
 export const INSTALLED_SERVER_FILE = '/etc/plenum/installed.json'
 

@@ -161,23 +161,18 @@ export function takeForeignVerb(socket: object): ForeignVerb | undefined {
 
 /**
  * Makes the server accept the methods LIST and SCAN. For any other input that Node cannot parse, `refuse` sends a
- * response and closes the connection. `event` is the server event that announces a new HTTP connection
- * (`secureConnection` for TLS).
+ * response and closes the connection.
  */
-export function acceptForeignVerbs(
-  server: Server,
-  event: 'connection' | 'secureConnection',
-  refuse: (error: Error, socket: Duplex) => void,
-): void {
+export function acceptForeignVerbs(server: Server, refuse: (error: Error, socket: Duplex) => void): void {
   const inProgress = new WeakMap<object, Set<IncomingMessage>>()
   /**
    * The connections that had a parse error, each with a callback. The callback runs whenever a response on that
    * connection finishes.
    */
   const waiting = new WeakMap<object, () => void>()
-  /** Each socket's event listeners from before the HTTP server got the socket, such as the TLS layer's listeners. */
+  /** Each socket's event listeners from before the HTTP server got the socket. */
   const own = new WeakMap<object, Listeners>()
-  server.prependListener(event, (socket: Duplex) => {
+  server.prependListener('connection', (socket: Duplex) => {
     if (!(socket instanceof TakenConnection)) own.set(socket, listenersOf(socket))
   })
   server.on('request', (request, response) => {
@@ -221,7 +216,7 @@ export function acceptForeignVerbs(
       if ((inProgress.get(socket)?.size ?? 0) > 0) return
       waiting.set(socket, NOOP)
       // Deferred so that the handover never runs inside the parser's own callback.
-      setImmediate(() => handOver(socket, theirs, connection, () => server.emit(event, connection)))
+      setImmediate(() => handOver(socket, theirs, connection, () => server.emit('connection', connection)))
     }
     waiting.set(socket, resumeWhenIdle)
     resumeWhenIdle()
@@ -287,8 +282,7 @@ function listenersOf(socket: Duplex): Listeners {
 }
 
 /**
- * Returns the listeners in `all` that are not in `own`. `own` holds the listeners that must stay on the socket, such as
- * the TLS layer's.
+ * Returns the listeners in `all` that are not in `own`. `own` holds the listeners that must stay on the socket.
  */
 function listenersExcept(own: Listeners, all: Listeners): Listeners {
   return all.map(([event, listeners], index) => {

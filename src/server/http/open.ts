@@ -1,7 +1,6 @@
 /** Creates and binds the Node server. It listens only on loopback, so it needs no TLS. */
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
-import { createServer as createSecureServer } from 'node:https'
 import { CodedError } from '../../base/findings/coded-error.ts'
 
 export interface HttpLimits {
@@ -22,54 +21,42 @@ export const DEFAULT_LIMITS: HttpLimits = {
   stopWithinMs: 10_000,
 }
 
-/** A further listener, over TLS, for this machine's containers. */
-export interface ContainerListener {
-  readonly kind: 'tcp'
-  readonly host: string
-  readonly port: number
-  readonly tls: { readonly certificate: Buffer; readonly key: Buffer }
-}
-
 export class ListenError extends CodedError<'listen-port-taken' | 'listen-refused'> {}
 
 const HOST = '127.0.0.1'
 /** The header size limit: 1 MiB, the same as in Go. */
 const MAX_HEADER_BYTES = 1024 * 1024
 
-export function createHttpServer(
-  { requestTimeoutMs, idleTimeoutMs }: HttpLimits,
-  tls?: ContainerListener['tls'],
-): Server {
-  const options = {
+export function createHttpServer({ requestTimeoutMs, idleTimeoutMs }: HttpLimits): Server {
+  return createServer({
     maxHeaderSize: MAX_HEADER_BYTES,
     requestTimeout: requestTimeoutMs,
     headersTimeout: Math.min(60_000, requestTimeoutMs),
     connectionsCheckingInterval: Math.min(10_000, requestTimeoutMs),
     keepAliveTimeout: idleTimeoutMs,
-  }
-  return tls ? createSecureServer({ ...options, cert: tls.certificate, key: tls.key }) : createServer(options)
+  })
 }
 
 /** Returns the server's URL. Port 0 picks a free port. @throws {ListenError} */
-export async function bind(server: Server, port: number, host: string = HOST): Promise<string> {
+export async function bind(server: Server, port: number): Promise<string> {
   try {
-    await once(server.listen({ host, port }), 'listening')
+    await once(server.listen({ host: HOST, port }), 'listening')
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException
     throw code === 'EADDRINUSE'
       ? new ListenError(
           'listen-port-taken',
-          `${host}:${port} is in use by another process: stop that process, or choose another port with --port`,
+          `${HOST}:${port} is in use by another process: stop that process, or choose another port with --port`,
           { cause },
         )
       : new ListenError(
           'listen-refused',
-          `cannot listen on ${host}:${port} (${code ?? message}): choose another port`,
+          `cannot listen on ${HOST}:${port} (${code ?? message}): choose another port`,
           {
             cause,
           },
         )
   }
   const bound = server.address()
-  return `http://${host}:${typeof bound === 'object' && bound !== null ? bound.port : port}`
+  return `http://${HOST}:${typeof bound === 'object' && bound !== null ? bound.port : port}`
 }

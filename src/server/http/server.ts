@@ -11,15 +11,13 @@ import { ClientGone } from './body.ts'
 import { INTERNAL_ERROR } from './direct.ts'
 import type { FaultSource } from './fault.ts'
 import { acceptForeignVerbs, takeForeignVerb } from './foreign-verbs.ts'
-import { bind, createHttpServer, DEFAULT_LIMITS, type ContainerListener, type HttpLimits } from './open.ts'
+import { bind, createHttpServer, DEFAULT_LIMITS, type HttpLimits } from './open.ts'
 import { NO_ERRORS, refusalFor } from './request.ts'
 import { sendStream } from './stream.ts'
 
-export interface HttpOptions {
+interface HttpOptions {
   /** Use 0 to pick a free port. */
   readonly port: number
-  readonly host?: string
-  readonly tls?: ContainerListener['tls']
   readonly limits?: Partial<HttpLimits> | undefined
   /** Called for unexpected errors (bugs) in the HTTP layer. The client gets a generic 500. */
   readonly onInternalError: (error: unknown) => void
@@ -27,7 +25,7 @@ export interface HttpOptions {
   readonly testOnlyFaults?: FaultSource | undefined
 }
 
-export interface HttpLayer {
+interface HttpLayer {
   /** Such as `http://127.0.0.1:8200`. */
   readonly address: string
   /** Stops accepting connections, closes idle ones and lets requests in progress finish. */
@@ -48,7 +46,7 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpLaye
    * pipelined requests concurrently and out of order.
    */
   const answering = new WeakMap<object, Promise<void>>()
-  const server = createHttpServer(limits, options.tls)
+  const server = createHttpServer(limits)
   server.on('request', (message, response) => {
     const before = answering.get(message.socket)
     const answer = (): Promise<void> =>
@@ -60,9 +58,9 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpLaye
       })
     answering.set(message.socket, before === undefined ? answer() : before.then(answer))
   })
-  acceptForeignVerbs(server, options.tls ? 'secureConnection' : 'connection', refuseUnparsable)
+  acceptForeignVerbs(server, refuseUnparsable)
   return {
-    address: await bind(server, options.port, options.host),
+    address: await bind(server, options.port),
     close() {
       rules.isStopping = true
       return stopServer(server, limits.stopWithinMs)

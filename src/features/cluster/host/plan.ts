@@ -1,13 +1,13 @@
 /** Plans `plenum server install`: reads the host, and rejects whatever would fail or lose something. Changes nothing. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { builtInServerError } from '../../../base/findings/built-in-server.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { logRotation } from '../../../core/cluster/deployment.ts'
 import { type ClusterDescription, portOf } from '../../../core/cluster/description.ts'
 import { readIfExists } from '../../../core/cluster/folder.ts'
 import { HOST_CLUSTER_FOLDER, HOST_FOLDER, hostPathsOf } from '../../../core/cluster/host-paths.ts'
+import { builtInServerError } from '../../../core/systemd/built-in-server.ts'
 import { isUnitActive, requireFreePort, requireSystemdHost, SYSTEM_PATH, unfit } from '../../../core/systemd/host.ts'
 import { changeOf, describeInstallation, type Installation } from '../../../core/systemd/installation.ts'
 import {

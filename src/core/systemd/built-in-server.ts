@@ -1,5 +1,5 @@
 /** The error for a host on which Plenum 0.4.0 or earlier runs its own server as a service. */
-import { CommandError } from './failure.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 
 export function builtInServerError(): CommandError {
   return new CommandError(
