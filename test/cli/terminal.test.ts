@@ -9,10 +9,12 @@ import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { startServer } from '../../src/server/index.ts'
 import { isRunning } from '../support/is-running.helper.ts'
 import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
+import { useDocker } from '../support/docker/docker.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-terminal-'))
 const sharedHub = join(work, 'hub')
 let hub = sharedHub
+useDocker()
 const env = { PATH: process.env['PATH'] ?? '', HOME: join(work, 'home'), XDG_CONFIG_HOME: join(work, 'home/config') }
 const socket = join(work, 'tmux')
 

@@ -7,8 +7,10 @@ import { mkdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { newPlace, type Place, plenum, usePlaces } from '../support/hub-place.helper.ts'
+import { useDocker } from '../support/docker/docker.helper.ts'
 
 usePlaces()
+useDocker()
 
 const NAME = 'n\u001b[31m\u009b\u202e\rCR\nLF\n::error::x ##[error]y'
 const KEY = JSON.stringify(NAME)

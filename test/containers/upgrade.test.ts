@@ -20,6 +20,7 @@ it('gives Airflow the values of a 0.2.0 project from the Vault service', async (
   await user.run('mv .config ~; plenum upgrade --yes; plenum up')
   const { stdout } = await user.run('docker compose run --rm -T --entrypoint python scheduler - <read.py')
   expect(stdout).toContain('got plenum_airflow.backend kanary-3 kanary-1')
-  expect((await user.run('plenum show tide_token --version 1 --reveal')).stdout.trim()).toBe('kanary-2')
+  await user.run('plenum restore tide_token 1 --yes')
+  expect((await user.run('plenum show tide_token --reveal')).stdout.trim()).toBe('kanary-2')
   expect((await user.run('plenum upgrade')).stderr).toContain('already up to date')
 })

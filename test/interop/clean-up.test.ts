@@ -10,6 +10,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { run } from '../airflow/airflow.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { prepareCompose, type Prepared } from './programs.helper.ts'
+import { useDocker } from '../support/docker/docker.helper.ts'
+
+useDocker()
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-clean-up-'))

@@ -15,6 +15,7 @@ import { startTestServer, type TestServer } from '../../src/api/testing.ts'
 import { enableSecretsEngine } from '../../src/vault/index.ts'
 import { FERNET_KEY, hard, MARK, plain, plantSources } from './before-plenum-canaries.helper.ts'
 import { filesBelow, type Search, searchFolder, searchFor } from './canary.helper.ts'
+import { useDocker } from './docker/docker.helper.ts'
 import { useFolder } from './folder.helper.ts'
 import { runPlenum, startPlenum } from './plenum.helper.ts'
 
@@ -74,6 +75,7 @@ export function oldVault(): TestServer {
 
 /** Starts `oldVault` before the tests and removes everything after them. Call it at the top of a test file. */
 export function usePlantedPlace(): void {
+  useDocker()
   useFolder(work)
   for (const folder of [home, temporary, kept, children, bin]) mkdirSync(folder)
   beforeAll(async () => {

@@ -8,14 +8,14 @@ import { checkSecretIds } from '../../../src/core/health/secret-ids.ts'
 import { renewCredentials } from '../../../src/features/credentials/renew.ts'
 import { retireCredentials } from '../../../src/features/credentials/retire.ts'
 import type { CheckResult } from '../../../src/hub/formats/check-result.ts'
-import { useDocker } from '../../support/docker/docker.helper.ts'
+import { SERVICE_COMPOSE, useDocker } from '../../support/docker/docker.helper.ts'
 import { newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 import { verifyOpenHub } from '../../../src/api/index.ts'
 
 usePlaces()
-useDocker()
+const docker = useDocker()
 useTeamsTarget()
 
 const WRONG = 'canary-wrong-value'
@@ -39,11 +39,12 @@ describe('verify', () => {
 
   beforeAll(async () => {
     place = newPlace()
+    writeFileSync(join(place.hub, 'compose.yaml'), SERVICE_COMPOSE)
     writeFileSync(
       join(place.hub, 'plenum.yaml'),
       `version: 1
 hub: demo
-airflow: { version: "3.3", provider: "4.8", backend: provider, page: true }
+airflow: { version: "3.3", provider: "4.8", backend: provider, page: true, compose: true }
 environments:
   dev: { vault: service, agent: { ports: { project-shop: 8301 } } }
 projects:
@@ -84,11 +85,7 @@ projects:
   })
 
   it('fails for a wrong setting, mode or kind of file, without a failed login', async () => {
-    const failedLogins = () =>
-      read(join(place.data, 'audit.log'))
-        .split('\n')
-        .filter((line) => line.includes('approle/login') && line.includes('"error"'))
-    const before = failedLogins()
+    const before = docker.failedLogins()
     for (const field of ['secret_id', 'role_id', 'url', 'connections_path', 'namespace', 'verify'])
       await expectFailure('airflow/container/backend_kwargs.json', set({ [field]: WRONG }))
     for (const name of ['backend_kwargs', 'page_login'])
@@ -103,7 +100,7 @@ projects:
       rmSync(path)
       mkdirSync(path)
     })
-    expect(failedLogins()).toEqual(before)
+    expect(docker.failedLogins()).toEqual(before)
   })
 })
 

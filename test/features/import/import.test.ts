@@ -9,6 +9,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BACKEND } from '../../../src/airflow/index.ts'
 import { type Ran, runPlenum } from '../../support/plenum.helper.ts'
 import { needs } from '../../support/needs.helper.ts'
+import { useDocker } from '../../support/docker/docker.helper.ts'
+
+useDocker()
 
 const root = join(import.meta.dirname, '../../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-import-'))

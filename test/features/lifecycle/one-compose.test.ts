@@ -14,7 +14,7 @@ import {
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { startTestServer } from '../../../src/api/testing.ts'
-import { useDocker } from '../../support/docker/docker.helper.ts'
+import { SERVICE_COMPOSE, useDocker } from '../../support/docker/docker.helper.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()
@@ -270,6 +270,7 @@ const writerMount = (read: (path: string) => string) =>
 
 it('keeps the writing login outside the checkout, and gives production neither it nor the page', async () => {
   const { place, at, run, read, request, root } = await newHub(WRITING)
+  writeFileSync(at('compose.yaml'), SERVICE_COMPOSE)
   await run(DEV)
   const mount = writerMount(read)
   const { secret_id: secretId } = JSON.parse(readFileSync(join(mount, 'backend_kwargs.json'), 'utf8'))

@@ -27,12 +27,18 @@ it.each([
   expect(sample.read('compose.yaml')).not.toContain('extra_hosts')
   await sample.plenum('up')
   expect(await sample.plenum('show tide_token --reveal')).toBe(token)
-  expect(await sample.plenum('show tide_token --version 1 --reveal')).toBe('kanary-2')
   expect(await sample.plenum('show harbour --reveal password')).toBe('kanary-1')
 
   await sample.plenum('adopt --undo --yes')
   expect(sample.read('compose.yaml')).toBe(ORIGINAL['compose.yaml'])
   expect(sample.read('.env').replaceAll(/["']/g, '')).toBe(ORIGINAL['.env'].replace('kanary-2', token))
+})
+
+it('moves the history of the values', async () => {
+  const sample = sampleOf('0.2.0-embedded')
+  await sample.plenum('upgrade --yes')
+  await sample.plenum('restore tide_token 1 --yes')
+  expect(await sample.plenum('show tide_token --reveal')).toBe('kanary-2')
 })
 
 it('undoes an old adoption without an upgrade, and without Docker', async () => {
@@ -120,6 +126,6 @@ it('serves a host whose compose file names prod, before and after dev is upgrade
   const login = JSON.parse(host.read(kwargs)).secret_id
   await laptop.plenum('upgrade --yes')
   pull(host, laptop, ['plenum.yaml'])
-  await host.plenum('up -e prod --yes --accept-vault', 0, { env })
+  await host.plenum('up -e prod --yes', 0, { env })
   expect(JSON.parse(host.read(kwargs))).toMatchObject({ url: prod.address, secret_id: login })
 })

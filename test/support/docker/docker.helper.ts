@@ -9,14 +9,20 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterAll, vi } from 'vitest'
+import { COMPOSE_SERVICE_FILE } from '../../../src/core/runtime/service/names.ts'
 import { Engine } from './engine.helper.ts'
+
+/** A compose file without which the service would stop after each command. */
+export const SERVICE_COMPOSE: string = JSON.stringify({
+  services: { openbao: { extends: { file: `.plenum/compose/${COMPOSE_SERVICE_FILE}`, service: 'openbao' } } },
+})
 
 /** The PATH of a machine whose Docker is not running. */
 export const pathWithoutEngine = (): string =>
   [join(import.meta.dirname, '../no-engine'), process.env['PATH']].join(delimiter)
 
 /** Call it at the top of a test file. */
-export function useDocker(): void {
+export function useDocker(): { failedLogins(): number } {
   const [folder, engine] = [mkdtempSync(join(tmpdir(), 'plenum-docker-')), new Engine()]
   copyFileSync(join(import.meta.dirname, 'docker'), join(folder, 'docker'))
   execFileSync('mkfifo', [join(folder, 'calls')])
@@ -40,4 +46,5 @@ export function useDocker(): void {
     await engine.close()
     rmSync(folder, { recursive: true })
   })
+  return { failedLogins: () => engine.openbao.failedLogins }
 }

@@ -23,7 +23,7 @@ const flagsOf = (args: readonly string[], name: string): string[] =>
 
 export class Engine {
   readonly #containers = new Map<string, Container>()
-  readonly #openbao = new OpenBaoStandIn()
+  readonly openbao = new OpenBaoStandIn()
 
   /** Returns the command's output, or throws its error. A container that it starts gets `id`. */
   async answer(id: string, cwd: string, args: readonly string[]): Promise<string> {
@@ -53,7 +53,7 @@ export class Engine {
 
   async close(): Promise<void> {
     for (const id of this.#containers.keys()) await this.#remove(id)
-    await this.#openbao.close()
+    await this.openbao.close()
   }
 
   #list([filter = '']: readonly string[]): string {
@@ -95,7 +95,7 @@ export class Engine {
   async #start(id: string, published = '', data: string | undefined, labels: Container['labels']): Promise<string> {
     if (data === undefined) throw new Error('the stand-in runs only the Vault service')
     const port = Number(published.split(':')[1])
-    this.#containers.set(id, { port, labels, stop: await this.#openbao.serve(data, port) })
+    this.#containers.set(id, { port, labels, stop: await this.openbao.serve(data, port) })
     return ''
   }
 

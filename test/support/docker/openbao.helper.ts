@@ -10,6 +10,7 @@ import { DATA_FILES } from '../../../src/core/runtime/service/definition.ts'
 import { type EmbeddedServer, startServer } from '../../../src/server/index.ts'
 
 export class OpenBaoStandIn {
+  failedLogins = 0
   /** By the ID in the store's data files, which Plenum moves to another folder. */
   readonly #stores = new Map<string, EmbeddedServer>()
 
@@ -18,6 +19,7 @@ export class OpenBaoStandIn {
     const store = await this.#open(folder)
     const front = createServer(async (request, response) => {
       const { status, text } = await answer(store, request)
+      if (status >= 400 && request.url?.endsWith('/login')) this.failedLogins += 1
       response.writeHead(status, { 'content-type': 'application/json' }).end(text)
     })
     await once(front.listen(port, '127.0.0.1'), 'listening')

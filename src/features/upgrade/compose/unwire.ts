@@ -48,9 +48,10 @@ export function unwire(project: Project, keepsHost: boolean): void {
     }
     draft.write(path, yaml.text)
   }
+  // Today's wiring replaces the backend's setting.
+  const rest = [...files.values()].map(({ text }) => text.replaceAll(/BACKEND_KWARGS_CMD.*/g, '')).join()
   for (const name of [FOLDER_VARIABLE, KEYS_VARIABLE])
-    if (draft.variable(name) !== '' && !files.values().some(({ text }) => text.includes(`\${${name}`)))
-      setSetting(draft, draft.dotenv, name, undefined)
+    if (draft.variable(name) !== '' && !rest.includes(name)) setSetting(draft, draft.dotenv, name, undefined)
 }
 
 function removeGate(yaml: SharedYaml): void {
