@@ -241,6 +241,7 @@ const UNCLOSED_YAML = (key: string): string => `${key}:\n  one: { password: "${M
 const BROKEN: Readonly<Record<BrokenSource, Readonly<Record<string, string>>>> = {
   'env-file': {
     'unclosed.env': `GOOD_TOKEN=x\nUNCLOSED_PASSWORD="${plain('Unclosed')}\nNEXT_TOKEN=${plain('Next')}\n`,
+    'bytes.env': `BYTES_PASSWORD=${plain('Bytes')}\xff`,
     'lines.env': [
       plain('NoAssignment'),
       `A KEY=${plain('BadName')}`,
@@ -250,7 +251,6 @@ const BROKEN: Readonly<Record<BrokenSource, Readonly<Record<string, string>>>> =
       `AIRFLOW_CONN_BAD_EXTRA='{"conn_type": "http", "extra": "{\\"token\\": \\"${plain('BadExtra')}"}'`,
       `AIRFLOW_CONN_EMPTY_TYPE='${plain('NoScheme')}'`,
       `LARGE_PASSWORD=${plain('Large').padEnd(2_000_000, '.')}`,
-      `BYTES_PASSWORD=${plain('Bytes')}\xff`,
       `DOLLAR_PASSWORD=x\${${plain('Dollar')}}`,
       `LINES_KEY=-----BEGIN KEY-----\n${MARK}Line\n${MARK}LastLine==`,
       '',

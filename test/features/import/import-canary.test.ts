@@ -153,7 +153,10 @@ describe('bad input', () => {
   it.for(Object.entries(broken))('%s: files with a syntax error inside a value', async ([name, files]) => {
     const hub = place(`broken-${name}`)
     // Import Compose files one at a time, because a single command would merge them.
-    const calls = name === 'compose' ? files.map((file) => [file]) : [files]
+    // A file with invalid bytes goes alone too, because it stops the command.
+    const calls = [
+      ...Map.groupBy(files, (file) => (name === 'compose' || file.endsWith('/bytes.env')) && file).values(),
+    ]
     for (const [index, call] of calls.entries()) {
       const form = index % 2 === 0 ? ['--all'] : ['--json']
       const ran = await tryOut(hub, {}, name, ...call, ...form, ...(name === 'airflow-export' ? CONNECTIONS : []))

@@ -100,6 +100,10 @@ describe('plenum run on the embedded server', () => {
     )
     const off = { AIRFLOW__SECRETS__BACKEND: '', AIRFLOW__WORKERS__SECRETS_BACKEND: '' }
     expect(await stderrWith({ AIRFLOW_HOME: place.home, ...off })).toBe('')
+    // A file that cannot be decoded might name a backend too.
+    writeFileSync(dotenv, '# f\xfcr\n', 'latin1')
+    const undecodable = await plenum(place, ['run', '-q', '--', 'true'], { env: {} })
+    expect([undecodable.status, undecodable.stderr]).toEqual([1, expect.stringMatching(/\.env:1.*not valid UTF-8/)])
   })
 
   it("exits with the command's status, and stops the processes that it leaves behind", async () => {
