@@ -70,19 +70,15 @@ it('stops if the pods would get another value for a listed key, or lose a key fi
   expect(await adopt()).toMatchObject(failed('plenum set KEY_FILE -e prod'))
 })
 
-it('updates a release that has the provider only when asked to', async () => {
-  const { cwd, read, write, adopt } = repository('earlier', {
+it("moves the settings to the generated file when a release changes from the provider's backend", async () => {
+  const { read, adopt } = repository('earlier', {
     'plenum.yaml': hubOf('earlier', 'environments:\n  dev: { vault: embedded }', '{ kiosk: {} }'),
     'values.yaml': withKey(),
   })
   await adopt(...NEW, '--backend', 'provider')
   const old = read('values.yaml')
   expect(parse(old).config.secrets.backend_kwargs).toContain('kubernetes_role')
-  write('plenum.yaml', read('plenum.yaml').replace(', backend: provider', ''))
-  expect(await adopt()).toMatchObject({ status: 0, said: expect.stringContaining('--update-release') })
-  expect([read('values.yaml'), existsSync(join(cwd, 'values.plenum.yaml'))]).toEqual([old, false])
-
-  expect(await adopt('--update-release')).toEqual(PASSED)
+  expect(await adopt('--backend', 'plenum')).toEqual(PASSED)
   expect(parse(read('values.yaml')).config).toBeUndefined()
   expect(parse(read('values.plenum.yaml')).config.secrets).toEqual(parse(old).config.secrets)
   expect(read('plenum.yaml')).toMatch(/backend: plenum[^]*TILL_API_KEY/)

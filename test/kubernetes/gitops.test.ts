@@ -90,7 +90,7 @@ it('commits the CA without its key, and gives pods the same settings from any cl
   expect([existsSync(join(origin.cwd, 'vault-ca-prod.pem')), origin.read('.gitignore')]).toEqual([false, '*.pem\n'])
 })
 
-it('records a CA that is only in the values, as earlier releases left it', async () => {
+it('records a CA that is only in the values', async () => {
   const { cwd, read, write, plenum } = repository('earlier', { 'values.yaml': VALUES })
   await plenum(first, WITH_CA)
   const { config } = parse(read('values.plenum.yaml'))
@@ -108,7 +108,7 @@ it('records a CA that is only in the values, as earlier releases left it', async
   write('plenum.yaml', withPlenum)
   await plenum(ADOPT, { VAULT_SKIP_VERIFY: 'true' })
   expect(read('vault-ca-prod.pem')).toBe(CA)
-  expect(parse(read('values.yaml')).config).toEqual(config)
+  expect(parse(read('values.plenum.yaml')).config).toEqual(config)
 })
 
 it("gives pods neither VAULT_SKIP_VERIFY, a personal certificate, nor a CA that is not Vault's", async () => {

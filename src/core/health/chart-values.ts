@@ -6,7 +6,7 @@ import type { Session } from '../entries/find.ts'
 import { deliversVariable, settingsDigest } from '../kubernetes/generated-values.ts'
 import { podsOf, updateHint } from '../kubernetes/hub-pods.ts'
 import { packageZip } from '../kubernetes/package-zip.ts'
-import { expectedEndpoint } from '../kubernetes/pod-endpoint.ts'
+import { podEndpoint } from '../kubernetes/pod-endpoint.ts'
 import { note, notChecked, type Outcome, problem } from './outcome.ts'
 
 export function checkChartValues(session: Session): Outcome {
@@ -17,7 +17,7 @@ export function checkChartValues(session: Session): Outcome {
   const text = files.read(resolve(hub.folder, path))?.toString()
   // The hosted web UI has a copy of the hub, without the release's files.
   if (text === undefined) return { findings: [notChecked(`${path} is not in this folder`, hint)] }
-  const pods = podsOf(session, expectedEndpoint(session, endpoint, text))
+  const pods = podsOf(session, podEndpoint(session, endpoint))
   if (!text.includes(settingsDigest(pods))) {
     const names = new Set(pods.roles.flatMap(({ purpose }) => envVarsOf(hub, purpose).map(({ name }) => name)))
     const lacking = [...names].filter((name) => !deliversVariable(text, name))

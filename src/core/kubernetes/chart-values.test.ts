@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { centralAccounts, hasOwnPodTemplate } from './chart.ts'
 import { chartChanges } from './chart-values.ts'
@@ -30,13 +29,6 @@ it("keeps the user's worker set and policy, drops another login's settings, and 
     { ...own, serviceAccount: { name: 'airflow-worker-big' }, env: [own.env[0], { value: '{"a":"$$(X)"}' }] },
   ])
   expect(chartChanges(SETUP, release(values))).toEqual([])
-})
-
-it('keeps the policy that release 19a04125 wrote, unless its teams or its code differ', () => {
-  const old = readFileSync(new URL('../../../test/kubernetes/policy-19a04125.txt', import.meta.url), 'utf8')
-  const policyAfter = (airflowLocalSettings) => wired({ airflowLocalSettings }).airflowLocalSettings
-  expect(policyAfter(old)).toBe(old)
-  for (const word of ['cranes', 'default_queue']) expect(policyAfter(old.replace(word, 'other'))).toBe(policyAfter(''))
 })
 
 it.each([

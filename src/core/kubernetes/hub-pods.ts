@@ -127,7 +127,6 @@ function requireKwargsFile({ airflow }: Hub): void {
 }
 
 /** Says how the pods come to get the names under `env_vars`. */
-export function updateHint(open: Pick<OpenHub, 'target' | 'environment'>): string {
-  const flags = open.target.chartValues === undefined ? ' --update-release' : ''
-  return `run ${plenum(`adopt --allow-dirty${flags}`, open.environment)}, then upgrade the release`
+export function updateHint({ environment }: Pick<OpenHub, 'environment'>): string {
+  return `run ${plenum('adopt --allow-dirty', environment)}, then upgrade the release`
 }

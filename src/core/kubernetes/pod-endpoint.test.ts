@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { expectedEndpoint } from './pod-endpoint.ts'
+import { podEndpoint } from './pod-endpoint.ts'
 
 const hubWith = (more) => ({
   target: { kind: 'remote', address: 'https://vault.example', otherAddresses: [], ...more },
@@ -10,19 +10,10 @@ const SHELL = {
   caCertFile: '/mine',
   connection: { caCert: 'a', clientCert: 'b', skipVerify: true },
 }
-const policyWith = (verify) => JSON.stringify(JSON.stringify({ verify }))
 
 it('expects nothing of pods that only the shell has', () => {
-  expect(expectedEndpoint(hubWith({}), SHELL, '')).toEqual({
+  expect(podEndpoint(hubWith({}), SHELL)).toEqual({
     address: 'https://vault.example',
-    connection: { otherAddresses: [], skipVerify: false },
+    connection: { otherAddresses: [] },
   })
-})
-
-it("accepts an earlier release's TLS settings only until plenum.yaml has a CA", () => {
-  const connectionOf = (more, verify) =>
-    expectedEndpoint(hubWith(more), { connection: {} }, policyWith(verify)).connection
-  expect(connectionOf({}, '/var/run/plenum/ca.pem').caCert).toBeDefined()
-  expect(connectionOf({}, false).skipVerify).toBe(true)
-  expect(connectionOf({ caCert: 'ca.pem' }, false)).toEqual({ otherAddresses: [], caCert: 'text of ca.pem' })
 })

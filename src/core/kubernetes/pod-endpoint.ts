@@ -2,7 +2,6 @@
  * Decides how pods connect to Vault. A command's own connection is no guide: it may use a forwarded port, a personal
  * certificate, or a CA bundle that only this machine has.
  */
-import { POD_FILES } from '../../airflow/index.ts'
 import type { AirflowEndpoint } from '../credentials/airflow-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
@@ -19,27 +18,4 @@ export function podEndpoint({ target, files }: OpenHub, own: AirflowEndpoint): A
   const clientKey = target.clientCert && (read(target.clientKey) ?? own.connection.clientKey)
   const connection = { otherAddresses, caCert: read(target.caCert), clientCert, clientKey }
   return { address, airflowAddress, namespace, caCertFile: target.caCert, connection }
-}
-
-/** Reads the TLS settings from backend kwargs anywhere in `text`, however often they are quoted. */
-export function tlsSettingsIn(text: string): { hasCa: boolean; hasClientCert: boolean; skipVerify: boolean } {
-  return {
-    hasCa: text.includes(`${POD_FILES.folder}/${POD_FILES.ca}`),
-    hasClientCert: text.includes(`${POD_FILES.folder}/${POD_FILES.clientCert}`),
-    skipVerify: /"verify\\*": ?false/.test(text),
-  }
-}
-
-/**
- * Returns the endpoint to compare `deployed` settings with. Earlier releases gave pods TLS settings that plenum.yaml
- * does not declare. Those are accepted, because the probe tests whether they work.
- */
-export function expectedEndpoint(hub: OpenHub, own: AirflowEndpoint, deployed: string): AirflowEndpoint {
-  const declared = podEndpoint(hub, own)
-  const { hasCa, hasClientCert, skipVerify } = tlsSettingsIn(deployed)
-  const undeclared = {
-    ...(declared.caCertFile === undefined && { skipVerify, caCert: hasCa ? '' : undefined }),
-    ...(hasClientCert && { clientCert: '' }),
-  }
-  return { ...declared, connection: { ...declared.connection, ...undeclared } }
 }

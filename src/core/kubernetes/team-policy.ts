@@ -4,7 +4,6 @@
  *
  * The policy does not enforce isolation: a task that sets its own queue keeps it.
  */
-import { createHash } from 'node:crypto'
 import { envItems } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { pythonSource } from '../../base/system/python-package.ts'
@@ -45,7 +44,6 @@ export function withTeamPolicy(text: string, teams: readonly RoutedTeam[], hasPo
     const route = { queue: team.queue, ...(hasPods ? podOverride(team) : {}) }
     return `    ${literal(team.project.replaceAll('-', '_'))}: ${literal(route)},\n`
   })
-  if (hasReleasedPolicy(text, table.join(''))) return text
   const code = pythonSource('programs/team_policy.py').replace(/^"""[^]*?"""\s*/, '')
   const block = `${BEGIN}: runs each team's tasks with that team's access to Vault. \`plenum adopt\` rewrites this block.
 ${code}
@@ -55,15 +53,6 @@ ${table.join('')}})
 ${END}
 `
   return own === '' ? block : `${own}\n\n${block}`
-}
-
-/** Digests of the code that release 0.2.0 wrote: for queues, for pods, and for pods with Secrets. */
-const RELEASED_CODE = new Set(['84e7e917f20f1b88', '64f540062f910efe', '360013bc6ad2ee29'])
-
-/** That code does the same as today's, and rewriting it would restart every pod. */
-function hasReleasedPolicy(text: string, table: string): boolean {
-  const [, code = ''] = text.trimEnd().split(`\nPLENUM_TEAMS = {\n${table}}\n`)
-  return RELEASED_CODE.has(createHash('sha256').update(code).digest('hex').slice(0, 16))
 }
 
 export type RoutedTeam = TeamPods & { readonly account: string }

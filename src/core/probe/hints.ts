@@ -4,7 +4,6 @@ import { plenum } from '../../base/findings/command-line.ts'
 
 const adoptHint = (): string =>
   `run ${plenum('adopt --allow-dirty')}, then upgrade the release with the generated values file`
-const updateHint = (): string => `${adoptHint()}. If adopt offers --update-release, pass that too`
 const removeOld = (): string => `run ${plenum('adopt --remove-old')}`
 
 type Topic =
@@ -35,11 +34,11 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
   ],
   noPackage: [
     `run ${plenum('up')}, and give Airflow the PYTHONPATH that ${plenum('airflow config')} prints, or install the wheel plenum-airflow`,
-    `install the wheel plenum-airflow in the image. Or set \`airflow.backend: plenum\`, and ${updateHint()}`,
+    `install the wheel plenum-airflow in the image. Or set \`airflow.backend: plenum\`, and ${adoptHint()}`,
   ],
   unloaded: [
     `run ${plenum('up')}, give Airflow the PYTHONPATH that ${plenum('airflow config')} prints (/run/plenum in an adopted compose project), and recreate Airflow. This needs Airflow 2.6.2 or later`,
-    updateHint(),
+    adoptHint(),
   ],
   unlisted: [
     `run ${plenum('up')}, update any copy of the folder on Airflow's PYTHONPATH, and restart Airflow`,
@@ -60,7 +59,7 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
   writerLogin: [`run ${plenum('up')} (on a joined host, join again)`, `run ${plenum('apply')}`],
   backend: [
     `under Compose, run ${plenum('adopt --allow-dirty')}. Otherwise start Airflow with ${plenum('run')}, or install the wheel plenum-airflow (docs/reference/secrets-backend.md)`,
-    `${updateHint()}. Or install the wheel plenum-airflow in the image, and set \`airflow.backend: wheel\``,
+    `${adoptHint()}. Or install the wheel plenum-airflow in the image, and set \`airflow.backend: wheel\``,
   ],
 })
 

@@ -24,7 +24,7 @@ import {
   namespacesOf,
 } from '../kubernetes/check-release.ts'
 import type { Kubectl } from '../kubernetes/kubectl.ts'
-import { expectedEndpoint } from '../kubernetes/pod-endpoint.ts'
+import { podEndpoint } from '../kubernetes/pod-endpoint.ts'
 import { readRelease } from '../kubernetes/read-release.ts'
 import { resolveReleaseName, type ReleaseOptions } from '../kubernetes/release.ts'
 import { inOrder, type ReleaseFinding, type ReleaseReport } from '../kubernetes/release-findings.ts'
@@ -58,7 +58,7 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
   const namespaces = namespacesOf({ release, roles })
   const accounts = (await Promise.all(namespaces.map((one) => listAccounts(kubectl, one)))).flat()
   const teams = teamsWithWorkers(hub)
-  const ofPods = expectedEndpoint(hub, endpoint, release.localSettings)
+  const ofPods = podEndpoint(hub, endpoint)
   const podTeams = teams.length > 0 && release.executor.includes('Kubernetes') ? podsOf(hub, ofPods).teams : []
   const facts = { hub: hub.hub, release, roles, teams, podTeams, accounts }
   const byToken = groupBy(

@@ -46,8 +46,6 @@ export interface AdoptOptions extends PlanOptions, ConfirmationOptions, RemoveRo
   readonly airflow?: string | undefined
   /** Whether the user confirmed in advance. A run that changes nothing does not call `approve`. */
   readonly yes?: boolean | undefined
-  /** Asks whether to act as with `updateRelease`. Default: no. */
-  readonly approveUpdate?: (() => Promise<boolean>) | undefined
 }
 
 /** The result of `plenum adopt`. A dry run predicts the outcome of a real run, but skips verification. */
@@ -173,14 +171,7 @@ function stopped(planned: Planned, left: readonly Step[]): Adoption {
 /** Plans once to see whether anything would change, and again with what Airflow's containers say. */
 async function planWithAirflow(survey: Survey, options: AdoptOptions): Promise<Planned> {
   const first = await planAdoption(survey, options)
-  const { project, connection, refusal, packaging } = first
-  if (
-    packaging.offersUpdate &&
-    options.dryRun !== true &&
-    options.removeOld !== true &&
-    (await options.approveUpdate?.())
-  )
-    return planAdoption(survey, { ...options, updateRelease: true })
+  const { project, connection, refusal } = first
   // Airflow may have the provider although its files do not show that.
   const isOpen = refusal instanceof NotWirable || (connection !== undefined && project.draft.changed().length > 0)
   if (options.dryRun === true || !project.hasContainers || !isOpen || survey.observed.unasked !== undefined)

@@ -1,8 +1,9 @@
 /** Every migration, in the order in which their steps run. */
 import { upgradeBackend } from './backend.ts'
+import { rewireChart } from './chart.ts'
 import { moveOwnStore } from './compose/move-store.ts'
 import { rewireCompose } from './compose/rewire.ts'
 import type { Migration } from './migration.ts'
 import { upgradeVault } from './vault.ts'
 
-export const MIGRATIONS: readonly Migration[] = [moveOwnStore, rewireCompose, upgradeBackend, upgradeVault]
+export const MIGRATIONS: readonly Migration[] = [moveOwnStore, rewireCompose, rewireChart, upgradeBackend, upgradeVault]

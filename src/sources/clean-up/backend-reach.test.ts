@@ -30,10 +30,13 @@ it.each([
   [`${config({})}scheduler: { ${env({ connections_path: 'old' })} }`, 'variable:b'],
   ['config: { secrets: { backend_kwargs_cmd: cat /var/run/plenum/kwargs } }', 'connection:a variable:b'],
   ['config: { secrets: { backend_kwargs_cmd: cat /etc/kwargs } }', ''],
-  [secret('plenum-airflow'), 'connection:a variable:b'],
   [secret('other'), ''],
 ])('with %s the backend finds "%s"', (values, keys) => {
   expect(found(values)).toBe(keys)
+})
+
+it('names `plenum upgrade` for kwargs that an earlier release passed as a variable', () => {
+  expect(() => found(secret('plenum-airflow'))).toThrow(expect.objectContaining({ code: 'upgrade-needed' }))
 })
 
 it('includes the worker sets of isolated teams', () => {

@@ -2,19 +2,17 @@
 import { backendFolders } from '../../airflow/backend-folders.ts'
 import { jsonObjectOf } from '../../airflow/index.ts'
 import { isForAgent } from '../../airflow/settings.ts'
+import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
 import type { Hub } from '../../hub/index.ts'
 import { objectFolder, type ObjectKind } from '../../hub/layout.ts'
 import type { BackendArguments } from '../read/found.ts'
 import type { Store } from './lookups.ts'
 
-/** The Kubernetes Secret that held the backend's keyword arguments in earlier releases of Plenum. */
-export const OLD_SECRET = 'plenum-airflow'
-
 export type Kwargs = Readonly<Record<string, unknown>>
 
 /**
  * The keyword arguments of Airflow's VaultBackend, or one of two special values. `own` means that the arguments come
- * from a file or Kubernetes Secret that Plenum generated. `unknown` means that Plenum cannot read them.
+ * from a file that Plenum generated. `unknown` means that Plenum cannot read them.
  */
 export type Reach = Kwargs | 'own' | 'unknown'
 
@@ -25,10 +23,12 @@ export function refersToPlenumFile(text: string): boolean {
   )
 }
 
+/** @throws {CommandError} */
 export function reachOf({ from, text }: Pick<BackendArguments, 'from' | 'text'>): Reach {
   if (from === 'value') return jsonObjectOf(text.reveal() || '{}') ?? 'unknown'
-  const isOwn = from === 'command' ? refersToPlenumFile(text.reveal()) : text.reveal() === OLD_SECRET
-  return isOwn ? 'own' : 'unknown'
+  if (from === 'command') return refersToPlenumFile(text.reveal()) ? 'own' : 'unknown'
+  if (text.reveal() === 'plenum-airflow') throw upgradeNeeded("the chart's secrets backend")
+  return 'unknown'
 }
 
 /**

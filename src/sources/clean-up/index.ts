@@ -40,7 +40,6 @@ export type { ManualStep, FileEdit, FinishPlan, FinishRows, SkippedLocation } fr
 export {
   connectsToServer,
   refersToPlenumFile,
-  OLD_SECRET,
   type Reach,
   reachableEntries,
   reachOf,

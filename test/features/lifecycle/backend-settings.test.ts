@@ -151,5 +151,5 @@ it('does not promise an environment variable to pods that lack the package', asy
   await hub.up()
   const said = async (...args: string[]) => Object.values(await hub.plenum([...args, '--yes'])).join('\n')
   expect(await said('remove', 'TOKEN')).not.toContain('pods')
-  expect(await said('restore', 'TOKEN', '1')).toMatch(/to give the pods TOKEN, run .*--update-release/)
+  expect(await said('restore', 'TOKEN', '1')).toMatch(/to give the pods TOKEN, run .plenum adopt/)
 })

@@ -12,7 +12,7 @@ import { renderChartValues } from '../../../core/kubernetes/render.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { accessOf, type DeclaredAddition, type NotEditable, roleOf, vaultNameOf } from '../../../hub/index.ts'
 import { valueAt } from '../../../hub/value.ts'
-import { OLD_SECRET, readingCode } from '../../../sources/clean-up/index.ts'
+import { readingCode } from '../../../sources/clean-up/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
 import { listingSteps, recordChosenFiles, upgradeCommand } from './chart-command.ts'
 import type { ReleaseFacts } from '../survey/chart-names.ts'
@@ -155,10 +155,6 @@ export async function connectChart(
     if (settings.length === 0 && (options.provider ?? survey.live?.provider) === undefined)
       requireProvider(project, survey, release.values, facts)
     switchOptions(project, options.moved)
-    // Earlier versions of Plenum passed the backend kwargs to pods in a Kubernetes Secret. That setup still works, so
-    // leave it unchanged.
-    const isOld = settings.some(({ value }) => value.includes(OLD_SECRET))
-    if (isOld && pods.package === undefined && pods.teams.length === 0 && pods.roles[0]?.login === undefined) return
     changeValues(draft, deployment, withoutBackendVariables(release.values))
     if (generated !== undefined) {
       const drafted = draft.changed()

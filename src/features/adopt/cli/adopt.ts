@@ -51,14 +51,6 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
         isShown = true
       },
       mayRun: (setting) => may(`Run the command in ${visible(setting)} to read Airflow's database?`),
-      approveUpdate: async () =>
-        !yes &&
-        screen.interactive &&
-        askYesNo(
-          "Give the pods Plenum's backend and env_vars? Tasks then fail while Vault is unavailable.",
-          false,
-          screen.io,
-        ),
       approveRows: async (ids) =>
         !yes &&
         screen.interactive &&

@@ -47,8 +47,6 @@ export const ADOPT_OPTIONS = {
   '--prefer <source>': 'the source to use when two sources have different values',
   '--overwrite': { help: "overwrite values in Vault that differ from the project's", conflicts: ['acceptVault'] },
   '--accept-vault': 'for a chart: connect the pods even if they then get other values (not implied by --yes)',
-  '--update-release':
-    "for a chart that an earlier version connected: give its pods Plenum's backend and env_vars (not implied by --yes)",
   '--remove-rows':
     "delete the moved rows from a compose project's database; recreates running Airflow services (not implied by --yes)",
   '--remove-old':
@@ -64,7 +62,7 @@ export const ADOPT_OPTIONS = {
   '--answer-join': { help: '', hidden: true },
   '--undo': {
     help: 'restore all files and rows that adopt changed',
-    conflicts: ['skip', 'wired', 'except', 'removeRows', 'removeOld', 'airflowService', 'updateRelease', 'backend'],
+    conflicts: ['skip', 'wired', 'except', 'removeRows', 'removeOld', 'airflowService', 'backend'],
   },
 } as const
 export type AdoptFlags = Flags<typeof ADOPT_OPTIONS>

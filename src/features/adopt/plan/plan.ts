@@ -172,7 +172,7 @@ async function attempt(
   )
   const isAccepted = ({ kind, id }: { readonly kind: string; readonly id: string }): boolean =>
     accepted.has(`${kind}:${id}`.toLowerCase())
-  const packaging = wiresChart ? choosePackage(project, survey, { ...options, wasWired }) : NO_PACKAGE
+  const packaging = wiresChart ? choosePackage(project, survey) : NO_PACKAGE
   const hasPlenumBackend =
     first.connection?.hasPlenumBackend === true ||
     packaging.setsBackend ||

@@ -18,8 +18,6 @@ export interface ChartOptions extends VaultOptions, ReleaseOptions {
   /** Allows reading the release with the user's kubectl. Setting `kubeContext` also allows it. */
   readonly kubectl?: boolean | undefined
   readonly kubeContext?: string | undefined
-  /** Gives the pods of a release that has the provider's backend Plenum's package. Default false. */
-  readonly updateRelease?: boolean | undefined
   readonly airflowVersion?: string | undefined
   readonly signal: AbortSignal
 }

@@ -118,7 +118,6 @@ function repeated(items: readonly Item[], options: PlanOptions): (command: Sugge
     ...skip.map((step) => `--skip ${step}`),
     ...except.map((pattern) => `--except ${shellQuote(pattern)}`),
     ...(wired === true ? ['--wired'] : []),
-    ...(options.updateRelease === true ? ['--update-release'] : []),
     ...(options.backend === undefined ? [] : [`--backend ${options.backend}`]),
     ...(usesKubectl(options) ? ['--kubectl'] : []),
     ...file.map((path) => `--file ${shellQuote(path)}`),

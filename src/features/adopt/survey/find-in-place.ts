@@ -55,7 +55,7 @@ export function backendsOf(project: Project): OwnBackend[] {
 function settingsOf(project: Project): Settings[] {
   const { kind, files } = project.deployment
   if (kind === 'helm') {
-    const values = files.map((path) => project.originalFile(path))
+    const values = files.map((path) => project.draftedFile(path))
     const { environment = new Map(), backendArguments = [] } = readHelm(values, project.valuesLayers())
     // A command or a Secret's name is not JSON, so it counts as kwargs that the files do not show.
     return backendArguments

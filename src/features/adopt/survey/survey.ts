@@ -154,8 +154,6 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const { observer, signal, baseline } = options
   if (options.removeOld === true && deployment.kind !== 'helm')
     throw usageError('--remove-old applies only to a Helm chart', "for a compose project's database, use --remove-rows")
-  if (options.updateRelease === true && deployment.kind !== 'helm')
-    throw usageError('--update-release applies only to a Helm chart')
   const first = new Project(path, deployment, options)
   requireServices(first, options.airflowService ?? [])
   const { examination, facts: inFiles } = await examineWithFacts({ folder: path, processEnv: options.processEnv })
@@ -169,7 +167,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
   requireAccess({ read: settings.map((one) => first.at(one)) })
   first.supply(closed)
   const amendForFlags = amendHub(options)
-  const chosen = findInPlace(first, options)
+  const chosen = baseline === undefined ? findInPlace(first, options) : undefined
   const skip = chosen?.keepsLogin === true ? ALL_STEPS : (options.skip ?? [])
   const isOnHost = ['cfg', 'elsewhere'].includes(deployment.kind) && !inFiles.hasAirflowImage
   const installed = isOnHost ? await findAirflow(first.folder, first.env.all(), signal) : undefined

@@ -9,7 +9,7 @@ import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import type { Json } from '../../../base/sensitive/index.ts'
 import { isInside } from '../../../base/system/programs.ts'
 import type { AirflowEndpoint } from '../../../core/credentials/airflow-files.ts'
-import { podEndpoint, tlsSettingsIn } from '../../../core/kubernetes/pod-endpoint.ts'
+import { podEndpoint } from '../../../core/kubernetes/pod-endpoint.ts'
 import { isRecorded } from '../../../core/runtime/consent-records.ts'
 import { type Endpoint, endpointOf } from '../../../core/runtime/endpoint.ts'
 import type { Observer } from '../../../core/runtime/observer.ts'
@@ -25,7 +25,7 @@ import { chartValues } from '../model/chart/chart-files.ts'
 import { withEnvironment } from '../model/environments.ts'
 import type { Project } from '../project/project.ts'
 import { saveProbeConsent } from './record-location.ts'
-import { jsonObjectOf } from '../../../airflow/index.ts'
+import { jsonObjectOf, POD_FILES } from '../../../airflow/index.ts'
 
 export interface VaultRecord {
   /** How pods connect to Vault. */
@@ -49,7 +49,7 @@ export async function planVaultRecord(project: Project, hub: OpenHub): Promise<V
   const isOpen = declared.caCertFile === undefined
   const ca = isOpen ? (wired === undefined ? await caOfShell(hub, own, declared) : wired.ca) : undefined
   const text = `${ca}\n`
-  const connection = { ...declared.connection, ...(isOpen && { caCert: ca && text, skipVerify: wired?.skipVerify }) }
+  const connection = { ...declared.connection, ...(isOpen && { caCert: ca && text }) }
   const set = (key: string, value: string): void =>
     project.draft.write(HUB_FILE, withEnvironment(project.draft.read(HUB_FILE), [hub.environment, 'vault', key], value))
   return {
@@ -70,7 +70,10 @@ export async function planVaultRecord(project: Project, hub: OpenHub): Promise<V
   }
 }
 
-interface Wired extends ReturnType<typeof tlsSettingsIn> {
+interface Wired {
+  /** Whether the pods do not verify Vault with the public CAs. */
+  readonly needsCa: boolean
+  readonly hasClientCert: boolean
   readonly ca: string | undefined
   /** Undefined with AppRole, whose kwargs are in a Secret. */
   readonly kwargs: ReturnType<typeof jsonObjectOf>
@@ -93,7 +96,9 @@ function wiredSettings(values: Json, { address, airflowAddress }: AirflowEndpoin
       .join('\n')
       .replaceAll(/^ +/gm, ''),
   )
-  return { ...tlsSettingsIn(settings.join()), ca, kwargs }
+  const mentions = (file: string): boolean => settings.some((one) => one.includes(`${POD_FILES.folder}/${file}`))
+  const needsCa = mentions(POD_FILES.ca) || kwargs?.['verify'] === false
+  return { needsCa, hasClientCert: mentions(POD_FILES.clientCert), ca, kwargs }
 }
 
 /** Stops if pods may need a setting that only the shell has, and that adopt cannot record. */
@@ -113,7 +118,7 @@ function requireDeclared(hub: OpenHub, own: Endpoint, declared: AirflowEndpoint,
       `pods get a client certificate only from ${HUB_FILE}, which declares none`,
       `set client_cert and client_key under ${place}. If Vault needs no client certificate, unset VAULT_CLIENT_CERT and VAULT_CLIENT_KEY`,
     )
-  const needsCa = declared.caCertFile !== undefined || (wired?.hasCa === true && wired.ca === undefined)
+  const needsCa = declared.caCertFile !== undefined || (wired?.needsCa === true && wired.ca === undefined)
   if (needsCa && certificatesIn(declared.connection.caCert) === undefined)
     throw new CommandError('vault-setting', "the pods need Vault's CA, but the project has no readable file with it", {
       hint: `commit the CA certificate, and set ca_cert under ${place}`,
@@ -178,6 +183,4 @@ function* notesOnCa(project: Project, own: Endpoint, { caCertFile, connection }:
   const used = own.address.startsWith('https:') ? certificatesIn(own.connection.caCert) : undefined
   if (used !== undefined && used !== certificatesIn(connection.caCert))
     yield `pods do not get the CA from your shell. To change their CA, use ca_cert in ${HUB_FILE}`
-  if (connection.skipVerify === true)
-    yield `pods do not verify Vault's certificate until you set ca_cert in ${HUB_FILE}`
 }

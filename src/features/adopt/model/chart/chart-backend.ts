@@ -4,7 +4,6 @@ import type { Json } from '../../../../base/sensitive/index.ts'
 import { textAt } from '../../../../core/kubernetes/chart.ts'
 import type { ValueChange } from '../../../../core/kubernetes/chart-values.ts'
 import { isMapping, valueAt } from '../../../../hub/value.ts'
-import { OLD_SECRET } from '../../../../sources/clean-up/index.ts'
 
 export interface BackendSetting {
   /** The setting's key path in the chart values. */
@@ -36,10 +35,7 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
       where !== 'airflowLocalSettings' && /^[^#\n]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(value)
     return isVariable ? [{ where, value: '' }] : []
   }
-  if (isBackendVariable(value)) {
-    const isOld = textAt(value, ['secretName']) === OLD_SECRET
-    return [{ where, value: isOld ? `/run/plenum/${OLD_SECRET}` : (textAt(value, ['value']) ?? '') }]
-  }
+  if (isBackendVariable(value)) return [{ where, value: textAt(value, ['value']) ?? '' }]
   if (Array.isArray(value)) return (value as readonly Json[]).flatMap((item) => settingsBelow(item, keys))
   return isMapping(value) ? Object.entries(value).flatMap(([key, one]) => settingsBelow(one, [...keys, key])) : []
 }

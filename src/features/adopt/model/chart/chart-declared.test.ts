@@ -111,15 +111,6 @@ it.each([
     undefined,
   ],
   ['a command that starts with --set', { 'a.sh': 'helm install --set a=b x a/airflow -n a -f v.yaml' }, 'x', 'a'],
-  [
-    "an earlier release's comment",
-    {
-      'a.sh': 'helm install y a/airflow -f v.yaml',
-      'v.yaml': `${VALUES}# Plenum takes the release from this line: helm upgrade --install x a/airflow -n a -f v.yaml\n`,
-    },
-    'x',
-    'a',
-  ],
 ])('takes the names from %s', (_, files, release, namespace) => {
   expect(open({ 'v.yaml': VALUES, ...files })).toMatchObject({ release, namespace })
 })

@@ -91,16 +91,10 @@ export function deploymentsOf(
     })
   const last = files.at(-1)
   const commands = releases.filter((one) => one.tool === 'helm' && filesOf(one).at(-1) === last)
-  // Earlier releases of Plenum recorded the user's flags as a command in the values file.
-  const recorded = commands.filter(({ file }) => file === last)
   const layers = files.map((file) => ({ file }))
   const [other] = declared
   const doubt = other && `${other.file} deploys Airflow, but does not list ${last}`
-  return describe(tree, layers, recorded.length > 0 ? recorded : commands, {
-    isChosen,
-    doubt,
-    shared: sharedWith(declared, layers),
-  })
+  return describe(tree, layers, commands, { isChosen, doubt, shared: sharedWith(declared, layers) })
 }
 
 /** Takes a templated path to mean the one file among `files` that matches it. */

@@ -15,7 +15,10 @@ import { layerTexts } from './chart-layers.ts'
 import { readValues } from './helm-yaml.ts'
 import { HEADING } from '../../../../core/kubernetes/values-layout.ts'
 
-/** Also removes the same keys from the user's values, where earlier releases wrote them. @throws {NotEditable} */
+/**
+ * Also removes the same keys from the user's values, which have them as long as the pods get no package.
+ * @throws {NotEditable}
+ */
 export function writeGenerated(draft: Draft, deployment: Deployment, path: string, all: readonly ValueChange[]): void {
   const root = deployment.chart?.root ?? []
   const changes = all.filter(({ value }) => value !== undefined)

@@ -1,0 +1,1 @@
+helm upgrade --install hub apache-airflow/airflow -n data -f values.yaml
