@@ -60,7 +60,9 @@ def require_node() -> None:
         if int(version.partition(".")[0]) >= 26:
             return
         found = f"{shutil.which('node')} is {version}"
-    sys.exit(f"Plenum needs Node 26 or newer and npm on the PATH ({found}): get them from https://nodejs.org/en/download")
+    sys.exit(
+        f"Plenum needs Node 26 or newer and npm on the PATH ({found}): get them from https://nodejs.org/en/download"
+    )
 
 
 def package_files(root: Path, work: Path, target: str) -> dict[str, Path]:
