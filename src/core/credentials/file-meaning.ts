@@ -119,8 +119,6 @@ function compareField(name: string, wanted: unknown, found: unknown, around: Sur
     return [{ kind: 'secret-id', secretId: sensitive(found) }]
   if (name === 'url' || name === 'addresses') return compareAddresses(wanted, found, around)
   if (!['verify', 'cert', 'authority', 'certificate'].includes(name)) return wrong(name)
-  // The embedded server's CA is known only while it runs.
-  if (name === 'authority' && wanted === undefined && !around.mayBeCopy) return []
   // TLS settings can come from `VAULT_*` variables, which may have been different when the file was written.
   if (typeof wanted !== 'string' || found === false) return warning(`sets ${name}, which this command does not use`)
   return typeof found === 'string' ? comparePaths(name, wanted, found, around) : wrong(name)

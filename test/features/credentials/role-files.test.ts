@@ -74,9 +74,8 @@ projects:
     expect(names).toEqual(expect.arrayContaining(['airflow/container/page_login.json', 'project-shop/agent.json']))
     for (const name of names) {
       await expectFailure(name, garble)
-      // Earlier releases did not write these files.
-      if (!['airflow/airflow.env', 'airflow/container/wait_for_vault.py'].includes(name))
-        await expectFailure(name, rmSync)
+      // Airflow may get its settings from elsewhere.
+      if (name !== 'airflow/airflow.env') await expectFailure(name, rmSync)
     }
     expect((await plenum(place, ['verify'])).status).toBe(0)
     for (const name of names) garble(at(name))

@@ -52,7 +52,7 @@ export async function loadBefore(planned: Planned, options: AdoptionVerifyOption
   // Airflow may have no Vault credentials yet, because `plenum init` and `plenum add` do not issue any. The Vault
   // backend would then fail to start, so load the DAGs without Vault.
   const { kwargs } = airflowCredentialFiles(hub, roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)))
-  const lacksLogin = hub.target.kind === 'embedded' && !existsSync(kwargs)
+  const lacksLogin = hub.target.kind !== 'remote' && !existsSync(kwargs)
   if (lacksLogin || !before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
   return withVault({
     hub,

@@ -9,7 +9,6 @@ import { AirflowDatabaseError } from '../../../airflow/db/index.ts'
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import { type OperationOptions, withStep } from '../../../core/runtime/observer.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
-import { findRunning } from '../../../core/runtime/embedded/running.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { executeFinish, newUndoId, readAllRows } from '../../../sources/clean-up/index.ts'
 import { createRowReader, ImportError } from '../../../sources/read/index.ts'
@@ -20,14 +19,13 @@ import {
   portsOf,
   recreateAirflow,
   requireStackServed,
-  rowsNeeded,
 } from '../../import/index.ts'
 import { isComposeServer, stackOf } from '../survey/database.ts'
 import { wasInVault } from '../plan/leftovers.ts'
 import { type OldRow, oldRows, planDeletion, type RowsOutcome } from '../model/old-rows.ts'
 import type { Planned, PlanOptions } from '../plan/plan.ts'
 import { recordLabel } from '../undo/undo.ts'
-import { commandLine, plenum } from '../../../base/findings/command-line.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export interface RemoveRowsOptions {
   /** Asks whether to do what `removeRows` does, for the rows with these IDs. Default: the rows stay. */
@@ -66,7 +64,7 @@ export async function removeRows(
   })
 }
 
-type Place = Pick<Planned, 'hub' | 'project'> & Partial<Pick<Planned, 'connection'>>
+type Place = Pick<Planned, 'hub' | 'project'>
 
 /** Throws unless Airflow gets these entries from Vault. */
 type Check = (session: { endpoint: Endpoint; user: VaultClient }, entries: readonly OldRow[]) => Promise<void>
@@ -96,12 +94,6 @@ async function remove(
   check: Check | undefined,
 ): Promise<RowsOutcome> {
   const { hub } = place
-  // A server that ends with this command would leave Airflow with neither Vault nor the rows.
-  if (hub.target.kind === 'embedded' && (await findRunning(hub.run)) === undefined)
-    throw rowsNeeded(
-      'the embedded server is not running',
-      `run \`${commandLine('up', hub.environment)} --detach\` first`,
-    )
   return withVault({
     hub,
     observer,
