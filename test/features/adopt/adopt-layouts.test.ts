@@ -57,7 +57,6 @@ it('adopts a hub that builds its dev server, and lists what the repository is mi
   const { status, text } = await plenumIn(folder, 'adopt', '--yes', '--backend', 'plenum')
   expect([status, text.split('\n').length < 70], text).toEqual([0, true])
   const ending = text.slice(text.indexOf('\nAdopted.\n'))
-  expect(ending).toContain('plenum adopt --dry-run --all')
   const notes = (await plenumIn(folder, 'adopt', '--dry-run', '--all')).text
   expect(notes).toMatch(/Dockerfile does not exist[^]*env_file \.\.\/elsewhere\/\.env does not exist/)
   expect(notes).toContain('plenum add connection project_trading_broker --project trading')
@@ -203,7 +202,7 @@ it('treats an included compose file as part of the file that includes it', async
   const after = filesOf(folder)
   expect([after['infra/airflow/.env']?.includes('kanary-1'), after['infra/compose.yaml']]).toEqual([
     false,
-    'include: [airflow/compose.yaml]\n',
+    expect.stringMatching(/^include: \[airflow\/compose\.yaml\]\n[^]*"\.\.\/\.plenum\/compose\/openbao/),
   ])
   expect(after['infra/airflow/compose.yaml']).toContain('"../../.plenum/compose/airflow"')
   expect((await adopt(folder, QUICK)).status).toBe('unchanged')

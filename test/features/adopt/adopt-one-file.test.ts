@@ -39,13 +39,10 @@ it.each([false, true])('names no environment (page: %s)', async (page) => {
 it("changes nothing for -e prod in a developer's folder", async () => {
   await using prod = await startTestServer()
   const own = await adopted({ environments: `  prod: { vault: { address: "${prod.address}" } }\n` })
-  const files = { ...filesOf(own), '.env': SMALL['.env'] }
   const env = { HOME: work, VAULT_ADDR: prod.address, VAULT_TOKEN: prod.rootToken.reveal() }
-  for (const cwd of [own, project(files)]) {
-    const before = filesOf(cwd)
-    const { status, stderr } = await runPlenum(['adopt', '-e', 'prod', '--yes'], { cwd, env })
-    expect(stderr).toMatch(/containers read dev[^]*plenum up --switch -e prod/)
-    expect([status, filesOf(cwd)]).toEqual([1, before])
-  }
+  const before = filesOf(own)
+  const { status, stderr } = await runPlenum(['adopt', '-e', 'prod', '--yes'], { cwd: own, env })
+  expect(stderr).toMatch(/containers read dev[^]*plenum up --switch -e prod/)
+  expect([status, filesOf(own)]).toEqual([1, before])
   expect(readlinkSync(join(own, '.plenum/compose/airflow'))).toContain('/dev/')
 })

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { silent } from '../../../src/core/runtime/observer.ts'
 import { openHub } from '../../../src/core/runtime/open-hub.ts'
 import { warnOfFallbacks } from '../../../src/features/adopt/clone/clone-files.ts'
-import { projectOf } from '../../../src/features/adopt/upgrade/old-store.ts'
+import { projectOf } from '../../../src/features/adopt/project/project-of.ts'
 import { newPlace, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { parse } from 'yaml'
-import { project, work } from '../../support/adopt.helper.ts'
+import { project } from '../../support/adopt.helper.ts'
 import { unpackSample } from '../../support/older-compose.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 
@@ -20,12 +20,12 @@ const WIRED = {
 
 export type Sample = ReturnType<typeof sampleOf>
 
-export function sampleOf(name: string) {
+export function sampleOf(name: string, HOME: string = project({})) {
   const cwd = project({ '.env': '', '.gitignore': '.env\n', 'dags/tides.py': '' })
-  unpackSample(name, cwd, work)
+  unpackSample(name, cwd, HOME)
   const read = (file: string): string => readFileSync(join(cwd, file), 'utf8')
   const plenum = async (line: string, wanted = 0, { input = '', env = {} } = {}): Promise<string> => {
-    const { status, stdout, stderr } = await runPlenum(line.split(' '), { cwd, env: { HOME: work, ...env }, input })
+    const { status, stdout, stderr } = await runPlenum(line.split(' '), { cwd, env: { HOME, ...env }, input })
     expect(status, `${line}\n${stdout}${stderr}`).toBe(wanted)
     if (line.includes('--reveal')) return stdout.trim()
     expect(stdout + stderr).not.toContain('kanary')
@@ -33,7 +33,7 @@ export function sampleOf(name: string) {
   }
   const edit = (file: string, change: (text: string) => string): void =>
     writeFileSync(join(cwd, file), change(read(file)))
-  return { cwd, read, plenum, edit }
+  return { cwd, HOME, read, plenum, edit }
 }
 
 /** Copies files as `git pull` does. */

@@ -1,4 +1,5 @@
 /** Tests `plenum upgrade` on the Compose projects that earlier releases wired. */
+import { rmSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { startTestServer } from '../../../src/api/testing.ts'
@@ -38,6 +39,16 @@ it('moves the history of the values', async () => {
   const sample = sampleOf('0.2.0-embedded')
   await sample.plenum('upgrade --yes')
   await sample.plenum('restore tide_token 1 --yes')
+  expect(await sample.plenum('show tide_token --reveal')).toBe('kanary-2')
+})
+
+it('does not mistake the store of a deleted checkout for its own', async () => {
+  const deleted = sampleOf('0.2.0-embedded')
+  await deleted.plenum('upgrade --yes')
+  await deleted.plenum('down')
+  rmSync(deleted.cwd, { recursive: true })
+  const sample = sampleOf('0.1.1-embedded', deleted.HOME)
+  await sample.plenum('upgrade --yes')
   expect(await sample.plenum('show tide_token --reveal')).toBe('kanary-2')
 })
 

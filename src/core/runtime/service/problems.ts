@@ -46,6 +46,8 @@ export function findOthersStore(hub: OpenHub): StoreRecord | undefined {
   const ready = records.filter(({ state }) => state === 'ready')
   const named = own?.id ?? storeInServiceFile(hub)
   if (named !== undefined) return [...ready, ...records].find(({ id, state }) => id === named && state !== 'new')
+  // A new hub, or one that is only now getting the service, has lost nothing.
+  if (hub.isUpgrading === true || !existsSync(hub.hub.file)) return undefined
   // After a move and `git clean`, only the hub's name is left. Offer the store that was used last.
   const usedAt = ({ id }: StoreRecord): number =>
     statSync(servicePaths(hub.config, id).auditLog, { throwIfNoEntry: false })?.mtimeMs ?? 0

@@ -12,6 +12,7 @@ import { composeFolder } from '../../../core/runtime/served.ts'
 import { requireDocker } from '../../../core/runtime/service/docker.ts'
 import { hasEarlierStore } from '../../../core/runtime/service/earlier-store.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
+import { requireOwnStore } from '../../../core/runtime/service/problems.ts'
 import { requireStoreConsent } from '../../../core/runtime/store-location.ts'
 import {
   adopt,
@@ -69,6 +70,7 @@ async function planRewiring(open: OpenHub, project: Project, context: UpgradeCon
   const hub = openHubText(open.hub, edit(readHubFile(open.hub.file)), options, silent, 'unchecked')
   const moves = target.kind === 'embedded'
   if (moves) requireStoreConsent(open)
+  else requireOwnStore({ ...open, isUpgrading: false })
   const old = moves ? await readOldStore(hub, context) : undefined
   const keepsHost = old === undefined || old.service !== undefined || usesHost(project, old)
   const rewiring: AdoptOptions = {
@@ -85,7 +87,10 @@ async function planRewiring(open: OpenHub, project: Project, context: UpgradeCon
     mayRun: async () => false,
     approve: async () => true,
   }
-  const { files, remarks } = expecting('planned', await adopt(project.folder, { ...rewiring, dryRun: true }).catch(explain))
+  const { files, remarks } = expecting(
+    'planned',
+    await adopt(project.folder, { ...rewiring, dryRun: true }).catch(explain),
+  )
   for (const { where, text, isDetail } of remarks) if (isDetail !== true) warn(observer, `${where}: ${text}`)
   return {
     changes: [
