@@ -34,8 +34,14 @@ it.for(RELEASES)('reads the hub of %s', async (version) => {
     ...(!hasTeams && { cranes_db: 'made-up-db-dev-3' }),
     docks_region: 'north',
     docks_token: version === '0.1.0' ? 'made-up-token-dev-1' : 'made-up-token-dev-2',
-    GATEWAY_KEY: version.startsWith('0.1.') ? null : 'made-up-gateway-dev',
   }
   expect(await lookUp(copy)).toMatchObject(values)
-  expect(await lookUp(place.run)).toEqual({ ...values, backend: 'plenum_airflow.backend' })
+  // Where adopt edited airflow.cfg, Airflow is started without Plenum's variables.
+  if (existsSync(join(place.hub, 'airflow.cfg')))
+    expect(JSON.parse(await runProgram('3.4', 'read_sample.py', order, { home: place.hub }))).toMatchObject(values)
+  expect(await lookUp(place.run)).toEqual({
+    ...values,
+    backend: 'plenum_airflow.backend',
+    GATEWAY_KEY: version.startsWith('0.1.') ? null : 'made-up-gateway-dev',
+  })
 })

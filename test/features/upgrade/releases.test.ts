@@ -97,6 +97,8 @@ it.for(RELEASES)('opens and upgrades the hub of %s, and changes no value', async
   expect(await ok(place, 'plan')).toContain('no changes')
   await ok(place, 'up --detach')
   expect(await ok(place, 'verify')).toMatch(/^(\d+) of \1 lookups succeeded/m)
+  // The sample's own backup gets too old for `status`.
+  await ok(place, `backup --to ${place.home}/new --new-key ${place.home}/new.key --prove`)
   expect(await ok(place, 'status')).toContain('no problems')
   expect(await storedValues(place, 'dev')).toEqual(before)
   expect(JSON.parse(await ok(place, 'history cranes_db --json')).versions).toHaveLength(3)
