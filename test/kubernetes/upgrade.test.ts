@@ -102,6 +102,15 @@ it("sends adopt to the upgrade for a Secret of 0.1.1, which needs the shell's CA
   expect(filesIn(cwd)).toEqual(files)
 })
 
+it("finds a chart that plenum.yaml does not record beside the laptop's compose project", async () => {
+  const { read, write, plenum } = await oldChart('0.1.1-kubernetes')
+  const compose = 'services:\n  scheduler:\n    image: apache/airflow:3.3.2\n    command: scheduler\n'
+  write('compose.yaml', compose)
+  expect(await plenum(['upgrade', '--yes'])).toEqual(PASSED)
+  expect(read('values.plenum.yaml')).toContain('plenum-files-prod')
+  expect(read('compose.yaml')).toBe(compose)
+})
+
 it('leaves it to adopt to give the pods variables that they did not get', async () => {
   const listed =
     '    secrets: { keys: { CHAT_TOKEN: { generate: {} } } }\n    env_vars: { CHAT_TOKEN: { secret: keys } }\n'

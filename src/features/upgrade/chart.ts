@@ -30,11 +30,12 @@ import type { Migration } from './migration.ts'
 export const rewireChart: Migration = async ({ options, observer, signal }) => {
   const open = openHub(options, silent, 'unchecked')
   if (open.target.kind !== 'remote' || keepsOwnLogin(open.target)) return undefined
-  const project = projectOf(open)
+  const project = projectOf(open, { prefersChart: true })
   if (project.deployment.chart?.isOfficial !== true) return undefined
   const values = chartValues(project.draft, project.deployment)
   const hasOldSecret = secretsIn(values).some(isOldSecret)
-  const generated = open.target.chartValues === undefined ? undefined : project.draft.read(open.target.chartValues)
+  const { chartValues: path } = open.target
+  const generated = path && (open.files.read(project.at(path))?.toString() ?? '')
   if (!(hasOldSecret || lacksPackage(open, generated)) || !servesEnvironment(project, values, open)) return undefined
   requireNoNewVariables(open, generated ?? '', hasOldSecret)
   if (hasOldSecret) await requireDeclaredCa(open)
@@ -43,6 +44,7 @@ export const rewireChart: Migration = async ({ options, observer, signal }) => {
     ...options,
     ...recordedNames(project, open),
     signal,
+    prefersChart: true,
     baseline: { hub: (text) => text, files: removeOldSecret },
     skip: ['secrets', 'database', 'code', 'proof'],
     allowDirty: true,

@@ -117,7 +117,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     ...(await readExternal(session)),
   }))
   const { file } = source
-  const withFile = file ? projectOf(hub, (name) => file.get(name)?.reveal()) : project
+  const withFile = file ? projectOf(hub, { interpolated: (name) => file.get(name)?.reveal() }) : project
   const isUnused = unusedLines(hub.hub, project, file && { file, project: withFile })
   const clone: Clone = { hub, project, withFile, source, held, isUnused, observer, signal }
   const unused = warnOfUnusedValues(clone)

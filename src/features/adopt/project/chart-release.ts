@@ -18,6 +18,8 @@ export interface ChartOptions extends VaultOptions, ReleaseOptions {
   /** Allows reading the release with the user's kubectl. Setting `kubeContext` also allows it. */
   readonly kubectl?: boolean | undefined
   readonly kubeContext?: string | undefined
+  /** Chooses a chart over the repository's other deployments, although plenum.yaml records none. Default false. */
+  readonly prefersChart?: boolean | undefined
   readonly airflowVersion?: string | undefined
   readonly signal: AbortSignal
 }

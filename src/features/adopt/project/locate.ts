@@ -68,7 +68,7 @@ export function locateAirflow(folder: string, options: LocateOptions): readonly 
   })
   const charts = chartsIn(files, (paths) => environmentsByName(paths, environment), names).map(wired)
   const keepsLogin = target !== undefined && keepsOwnLogin(target)
-  const isInPods = (recorded ?? target?.chartValues) !== undefined
+  const isInPods = (recorded ?? target?.chartValues) !== undefined || options.prefersChart === true
   const prefersChart = isInPods || (flags.length > 0 && !(keepsLogin && target.airflowLocation !== undefined))
   if (flag !== undefined || (prefersChart && charts.length > 0)) return ofChart(chooseDeployment(charts))
   const rest = [...astroProjects(files), ...composeProjects(folder, files, search), ...pipProjects(files)].map(wired)
