@@ -38,15 +38,6 @@ export function intField(data: JsonObject, name: string): number | undefined {
   return wholeNumber(value) ?? refuse(name, 'expected an integer')
 }
 
-/** Reads an integer or fractional field, given as a number or a decimal string. */
-export function numberField(data: JsonObject, name: string): number | undefined {
-  const value = fieldOf(data, name)
-  if (value === undefined) return undefined
-  const text = typeof value === 'boolean' ? undefined : scalarText(value)
-  const number = text === undefined || text.trim() === '' ? Number.NaN : Number(text)
-  return Number.isFinite(number) ? number : refuse(name, 'expected a number')
-}
-
 /**
  * Reads a non-negative duration as whole seconds. Accepts a number, a numeric string or a string such as `1h30m` or
  * `7d`. An empty string is 0.

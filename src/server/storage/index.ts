@@ -1,5 +1,4 @@
 export { StoreError, type StoreErrorCode } from './errors.ts'
-export { freeBytes } from './files.ts'
 export { isStoreFolder, requireNotInUse } from './folder.ts'
 export { openLmdbStorage } from './lmdb.ts'
 export { MarkedEntries, MarkedEntryError } from './marked.ts'

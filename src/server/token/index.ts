@@ -18,7 +18,6 @@ export {
   type TokenSettings,
 } from './token-settings.ts'
 export { TokenLeases } from './leases.ts'
-export { base62, SERVICE_TOKEN_LENGTH } from './token-text.ts'
 export { TokenStore } from './token-store.ts'
 export { calculateTtl, type LeaseTtl, type Ttl } from './ttl.ts'
 export { type Wrapped, WrappingTokens } from './wrapping.ts'
