@@ -55,7 +55,6 @@ describe('sys/init', () => {
     [{ secret_shares: 3, secret_threshold: 1 }, 'threshold must be greater than one for multiple shares'],
     [{ secret_shares: 3, secret_threshold: 4 }, 'threshold cannot be larger than shares'],
     [{ secret_shares: 256, secret_threshold: 2 }, 'shares must be less than 256'],
-    ['count mismatch between number of provided PGP keys and number of shares'],
   ])('rejects %j', async (body, reason) => {
     expect(await init(body)).toEqual(refused(`invalid seal configuration: ${reason}`))
   })

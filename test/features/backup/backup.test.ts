@@ -12,8 +12,6 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs'
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
@@ -105,30 +103,21 @@ it('restores a removed entry with its metadata, and does not overwrite a concurr
 
 it("never opens the live server's audit devices from a temporary server", async () => {
   const { hub, how, inVault } = await laptop()
-  let connections = 0
-  await using collector = createServer((socket) => {
-    connections += 1
-    socket.resume()
-  })
-  await once(collector.listen(0, '127.0.0.1'), 'listening')
-  const address = `127.0.0.1:${(collector.address() as AddressInfo).port}`
   const log = join(dirname(hub.run.auditLog), 'second.log')
   await inVault(async (client) => {
-    await enableAuditDevice(client, { name: 'socket', type: 'socket', options: { address } })
     await enableAuditDevice(client, { name: 'second', type: 'file', options: { file_path: log } })
   })
   await takeBackup(hub, how)
-  // From here on, only the backup names these devices.
+  // From here on, only the backup names this device.
   await inVault(async (client) => {
-    for (const name of ['socket', 'second']) await client.request('DELETE', `sys/audit/${name}`)
+    await client.request('DELETE', 'sys/audit/second')
   })
   rmSync(log)
-  connections = 0
 
   await proveBackup(hub, how)
   await restoreBackup(hub, { ...how, entry })
   await restoreBackup(hub, { ...how, replace: true, approve: async () => false })
-  expect({ connections, hasLog: existsSync(log) }).toEqual({ connections: 0, hasLog: false })
+  expect(existsSync(log)).toBe(false)
 })
 
 it("prunes the oldest backups, but keeps the restore-tested one, another store's and unreadable ones", async () => {

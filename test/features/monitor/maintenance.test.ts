@@ -1,5 +1,5 @@
 /**
- * Runs the maintenance service against a real `plenum server`. The hosts are folders with the files that `monitor join`
+ * Runs the maintenance service against the embedded server. The hosts are folders with the files that `monitor join`
  * would install; test/containers runs the same under systemd.
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,10 +12,11 @@ import { stringify } from 'yaml'
 import { parseInvitation, redeemInvitation } from '../../../src/core/hosts/invitation.ts'
 import { DELIVERY } from '../../../src/features/monitor/model/delivery.ts'
 import { placeOf, serviceInstallation } from '../../../src/features/monitor/service-installation.ts'
+import { type EmbeddedServer, startServer } from '../../../src/server/index.ts'
 import { freePort } from '../../ports.helper.ts'
 import { createTables, encrypt, insert, makeKey } from '../../support/airflow-tables.helper.ts'
+import { addGenerateRoot } from '../../support/generate-root.helper.ts'
 import { runPlenum, type Started, startPlenum } from '../../support/plenum.helper.ts'
-import { launchServer, stopServers } from '../../support/plenum-server.helper.ts'
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 })
 
@@ -23,6 +24,7 @@ const work = mkdtempSync(join(tmpdir(), 'plenum-maintenance-'))
 const at = (...path: string[]) => join(work, ...path)
 const started: Started[] = []
 const CANARY = 'canary-7c1f0b9e-value'
+let server: EmbeddedServer
 let address: string, root: string, share: string, recipient: string
 
 const api = (path: string, body?: object, token = root) =>
@@ -96,7 +98,9 @@ const backups = () =>
 
 beforeAll(async () => {
   for (const folder of ['hub', 'home']) mkdirSync(at(folder))
-  ;({ address } = await launchServer(['--data', at('data'), '--port=0'], { folder: work }))
+  server = await startServer({ storage: { kind: 'lmdb', folder: at('data') }, port: 0 })
+  addGenerateRoot(server.core)
+  address = server.address
   const keys = await (await api('sys/init', { secret_shares: 1, secret_threshold: 1 }, '')).json()
   ;[root, share] = [keys.root_token, keys.keys_base64[0]]
   await api('sys/unseal', { key: share })
@@ -110,7 +114,7 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const { child } of started) child.kill('SIGKILL')
   await Promise.all(started.map(({ ended }) => ended))
-  await stopServers()
+  await server.close()
   rmSync(work, { recursive: true, force: true })
 })
 
