@@ -66,7 +66,7 @@ function declare({ listen = '127.0.0.1:9', to = at('backups'), sync = false, mor
 /** Invites a host, and returns a function that starts its service. */
 async function enroll(host: string, ...flags: string[]) {
   const invited = await plenum('monitor', 'invite', '--host', host, '--yes', ...flags)
-  expect(invited).toMatchObject({ status: 0 })
+  expect(invited.status, invited.stderr).toBe(0)
   expect(Buffer.from(invited.stdout.split('.')[1], 'base64url').toString()).not.toContain(share)
   const { login, details } = await redeemInvitation(
     parseInvitation(invited.stdout, 'maintenance'),
