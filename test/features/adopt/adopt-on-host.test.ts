@@ -192,7 +192,7 @@ it('serves a project that is connected through its airflow.cfg, and never edits 
       'version: 1\nhub: quay\nairflow: { version: "2.11", provider: "4.7", backend: provider }\nprojects: { pit: {} }\n',
   }
   const [folder, options] = [project(files), optionsWith(project(virtualenv()))]
-  expect((await adopt(folder, options)).left[0]?.text).toContain('credentials of another folder')
+  await expect(adopt(folder, options)).rejects.toThrow('credentials of another folder')
   expect(filesOf(folder)).toEqual(files)
   files['airflow.cfg'] = files['airflow.cfg'].replace('/moved', folder)
   writeFileSync(join(folder, 'airflow.cfg'), files['airflow.cfg'])

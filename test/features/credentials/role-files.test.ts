@@ -68,7 +68,9 @@ projects:
   it('fails if any file that a client reads is damaged or missing, until `up` rewrites it', async () => {
     const inRoles = readdirSync(at(''), { recursive: true, encoding: 'utf8' }).filter(
       (name) =>
-        /^(?:airflow|project)/.test(name) && !/(?:issued\.json|environment)$/.test(name) && statSync(at(name)).isFile(),
+        /^(?:airflow|project)/.test(name) &&
+        !/(?:issued\.json|plugin\.json|environment)$/.test(name) &&
+        statSync(at(name)).isFile(),
     )
     const names = [...inRoles, '../../airflow.env']
     expect(names).toEqual(expect.arrayContaining(['airflow/container/page_login.json', 'project-shop/agent.json']))

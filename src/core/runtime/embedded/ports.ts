@@ -101,10 +101,10 @@ export async function freePorts(count: number, from: number): Promise<number> {
   return free.every(Boolean) ? from : freePorts(count, from + count)
 }
 
-export function canListen(port: number, host = '127.0.0.1'): Promise<boolean> {
+export function canListen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const probe = createServer()
     probe.once('error', () => resolve(false))
-    probe.listen({ host, port }, () => probe.close(() => resolve(true)))
+    probe.listen({ host: '127.0.0.1', port }, () => probe.close(() => resolve(true)))
   })
 }

@@ -7,6 +7,7 @@ import { requireDocker } from '../../../core/runtime/service/docker.ts'
 import { hasEarlierStore } from '../../../core/runtime/service/earlier-store.ts'
 import { setValue } from '../../../hub/index.ts'
 import { withEnvironment } from '../model/environments.ts'
+import { namesEnvironment } from '../project/old-files.ts'
 import type { Project } from '../project/project.ts'
 
 interface Options {
@@ -29,7 +30,7 @@ export async function chooseVault(
   requireCurrentWiring(early)
   const { kind } = early.target
   if (kind === 'remote' || !project.hasContainers) return undefined
-  if (kind === 'embedded' && !isNew && hasEarlierStore(early))
+  if (kind === 'embedded' && !isNew && (hasEarlierStore(early) || namesEnvironment(project, environment)))
     throw usageError(
       `Airflow runs in containers, which cannot reach the embedded server of ${environment}`,
       `set \`vault: service\` for ${environment} in ${HUB_FILE}, run ${plenum('upgrade', environment)} to move your values, and run this command again`,

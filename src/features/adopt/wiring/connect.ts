@@ -41,6 +41,7 @@ import { wireListedServices } from '../env/wire-containers.ts'
 import { wireWriter } from './wire-writer.ts'
 import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 import { isOfOwner, type RoleFolder, roleFoldersIn } from '../../../core/workloads/role-folders.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
 
 export type ConnectOptions = Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
 
@@ -70,6 +71,7 @@ export async function connect(
   const toVault = await routeToVault(project, survey.early)
   const { refusal: undeliverable, ...route } = withChosenBackend(project, survey, toVault)
   requireSameEnvironment(project, route)
+  if (deployment.kind === 'cfg') requireOwnConfig(project, route.hub)
   const way = withChosenLayout(project, route)
   const { endpoint, hub } = way
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
@@ -100,8 +102,7 @@ export async function connect(
         hideFromCompose(draft, deployment.files[0] ?? '', base, [...wiring.airflow, VAULT_SERVICE])
     }
     if (project.hasContainers) wire(draft, wiring)
-    else if (!isRun) requireOwnConfig(project, hub)
-    else
+    else if (isRun)
       draft.remarks.push({
         where: 'Airflow',
         text: `must be started with ${plenum('run')}, or it cannot read the values after they move to Vault`,
@@ -145,7 +146,10 @@ export async function connect(
 const CANNOT_WAIT =
   'before 2.6.2, Airflow cannot wait for Vault. If Docker restarts it after a reboot, tasks may get old database rows or defaults until Vault is back. Upgrade Airflow, or remove its restart policy'
 
-/** Adopt does not edit airflow.cfg, so its settings must already be this folder's and environment's. @throws {NotWirable} */
+/**
+ * Adopt does not edit airflow.cfg, and Airflow would lose the moved values if that file led elsewhere.
+ * @throws {CommandError}
+ */
 function requireOwnConfig({ draft, deployment, folder }: Project, { environment }: OpenHub): void {
   const [cfg = ''] = deployment.files
   const owner = { folders: [folder, realPath(folder)], environment, teams: new Map() }
@@ -153,10 +157,9 @@ function requireOwnConfig({ draft, deployment, folder }: Project, { environment 
   const isOwn = (one: RoleFolder): boolean =>
     isOfOwner(one, owner) || (one.environment === environment && /\$\{AIRFLOW_CONFIG.*$/.test(one.prefix))
   if (!roleFoldersIn([draft.read(cfg)]).every(isOwn))
-    throw new NotWirable(`${cfg} names the credentials of another folder or environment. Replace its settings`, [
-      commandLine('airflow config cfg', environment),
-      rerunAdopt(),
-    ])
+    throw new CommandError('folder-environment', `${cfg} names the credentials of another folder or environment`, {
+      hint: `nothing was changed; replace its settings with those from ${plenum('airflow config cfg', environment)}`,
+    })
 }
 
 function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {
