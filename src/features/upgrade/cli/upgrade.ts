@@ -19,7 +19,7 @@ export function upgrade(options: UpgradeFlags, screen: Screen): Promise<number> 
     if (options.dryRun === true) return concludeDryRun(screen, linesOf(await planUpgrade(MIGRATIONS, context)))
     const { changes, next, isDeclined } = await upgradeHub(MIGRATIONS, context, (plan) => {
       screen.print(['Plenum will:', ...linesOf(plan).map((line) => `  ${line}`)].join('\n'))
-      return confirmOrFail(`upgrade environment ${options.environment}`, options, screen)
+      return confirmOrFail(`make these changes in ${options.environment}`, options, screen)
     })
     if (isDeclined) screen.say(changes.length === 0 ? 'nothing was changed' : 'the upgrade is not finished')
     else screen.say(`environment ${options.environment} is ${changes.length === 0 ? 'already ' : ''}up to date`)
