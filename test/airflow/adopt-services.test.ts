@@ -11,7 +11,16 @@ import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { SERVICE_ADDRESS } from '../../src/core/runtime/service/names.ts'
 import { holdServer } from '../../src/features/lifecycle/index.ts'
 import { ASTRO } from '../features/adopt/projects.helper.ts'
-import { dagWith, filesOf, project, SMALL, useProjects, whileUp, YES } from '../support/adopt.helper.ts'
+import {
+  dagWith,
+  filesOf,
+  project,
+  SMALL,
+  UNREAD_DATABASE,
+  useProjects,
+  whileUp,
+  YES,
+} from '../support/adopt.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { AIRFLOW_LINES, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
 import { airflowInService, composeServices, NO_COMPOSE } from './compose.helper.ts'
@@ -75,9 +84,7 @@ it.each(AIRFLOW_LINES)(
   async (line) => {
     const folder = project({
       ...SMALL,
-      // Airflow has a database, but its container does not start.
-      'compose.yaml': `${SMALL['compose.yaml']}    volumes: [./home:/opt/airflow]\n`,
-      'home/airflow.db': '',
+      ...UNREAD_DATABASE,
       'dags/pit.py': dagWith('Variable.get("version"), BaseHook.get_connection("harbour")'),
     })
     const step = (await adopt(folder, YES)).notes.find(({ kind }) => kind === 'database')

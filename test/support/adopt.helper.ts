@@ -66,6 +66,12 @@ export const SMALL: Record<'.env' | 'compose.yaml' | 'dags/pit.py', string> = {
     'import os\nfrom airflow.decorators import task\n\n@task\ndef dig():\n    post(os.environ["PIT_TOKEN"], "kanary-3")  # kanary-4\n',
 }
 
+/** Gives Airflow a database. Adopt cannot read it, because the stand-in for Docker does not start Airflow. */
+export const UNREAD_DATABASE: Record<string, string> = {
+  'compose.yaml': `${SMALL['compose.yaml']}    volumes: [./home:/opt/airflow]\n`,
+  'home/airflow.db': '',
+}
+
 export const DIRTY: AdoptOptions = { ...YES, allowDirty: true }
 
 export const composeWith = (line: string): string => `${SMALL['compose.yaml']}    environment:\n      ${line}\n`

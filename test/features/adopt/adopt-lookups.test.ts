@@ -14,6 +14,7 @@ import {
   plenumIn,
   project,
   SMALL,
+  UNREAD_DATABASE,
   useProjects,
   whileUp,
   YES,
@@ -207,7 +208,13 @@ it('leaves a variable in the database if the code writes it', async () => {
 })
 
 it('uses an old export in place of the database only if the user says so', async () => {
-  const folder = project({ ...BASE, '.env': '', ...READS, 'variables.json': '{"tide_key": "outdated-7f3k"}' })
+  const folder = project({
+    ...BASE,
+    ...UNREAD_DATABASE,
+    '.env': '',
+    ...READS,
+    'variables.json': '{"tide_key": "outdated-7f3k"}',
+  })
   const done = await adopt(folder, { ...QUICK, dryRun: true })
   expect([idsOf(done), done.left.map(({ kind }) => kind)]).toEqual([[], ['database']])
   await adopt(folder, QUICK)

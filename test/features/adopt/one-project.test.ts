@@ -5,7 +5,7 @@ import { parse } from 'yaml'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import { examineWithFacts } from '../../../src/features/doctor/examine.ts'
 import { containersAround } from '../../../src/features/import/readers.ts'
-import { filesOf, plenumIn, project, SMALL, useProjects, YES } from '../../support/adopt.helper.ts'
+import { filesOf, plenumIn, project, SMALL, UNREAD_DATABASE, useProjects, YES } from '../../support/adopt.helper.ts'
 
 useProjects()
 
@@ -74,6 +74,7 @@ it('name the line at which references in .env expand too far', async () => {
 it('warn about whitespace in a conn_type, and import it unchanged', async () => {
   const folder = project({
     ...SMALL,
+    ...UNREAD_DATABASE,
     '.env': `AIRFLOW_CONN_LAKE='{"conn_type": " postgres ", "host": "lake", "password": "kanary-1"}'\n`,
     'connections.json':
       '{"pond": {"conn_type": "postgres ", "host": "pond", "password": "kanary-2"}, "sea": {"conn_type": "postgres"}}',
