@@ -22,7 +22,7 @@ export interface BackupKeys {
   readonly shares?: readonly Sensitive<string>[] | undefined
   /** The folder that `plenum cluster config` wrote. Default: `cluster/<environment>` in the hub's folder. */
   readonly dir?: string | undefined
-  /** A file with the server's `seal` block, or the key file of Plenum's own server. */
+  /** A file with the server's `seal` block, or the key file of the embedded server. */
   readonly seal?: string | undefined
   readonly observer: Observer
 }

@@ -1,5 +1,5 @@
 /**
- * The temporary server that opens a snapshot of Plenum's built-in server. It runs in memory, inside this process, and
+ * The temporary server that opens a snapshot of the embedded server. It runs in memory, inside this process, and
  * neither listens on a port nor opens the audit devices in the snapshot.
  */
 import { existsSync } from 'node:fs'
