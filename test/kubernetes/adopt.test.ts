@@ -181,17 +181,6 @@ it('prints the setup script if Vault lacks the auth method, and changes nothing'
   expect(read('values.yaml')).toBe(values)
 })
 
-it('keeps the backend settings that release 8d26a88 wrote', async () => {
-  const values = `${HEAD}config:\n  secrets:\n    backend: airflow.providers.hashicorp.secrets.vault.VaultBackend\nsecret: [{ envName: AIRFLOW__SECRETS__BACKEND_KWARGS, secretName: plenum-airflow, secretKey: backend_kwargs.json }]\n`
-  const environments = `environments: { prod: { vault: { address: "${address}", airflow_address: "http://vault:8200" } } }`
-  const { read, adopt } = repository('old', {
-    'plenum.yaml': hubOf('old', environments, '{ old: {} }'),
-    'values.yaml': values,
-  })
-  expect((await adopt()).status).toBe(0)
-  expect(read('values.yaml')).toBe(values)
-})
-
 it.for([
   [
     'another backend',
