@@ -441,6 +441,8 @@ describe('the source code', () => {
         loaded.add(importOf(file, name).file)
     // Only a list of names, for the choices of `monitor --skip`.
     loaded.delete('hub/formats/monitor-checks.ts')
+    // Only an error, for the command line of the built-in server's unit.
+    loaded.delete('core/systemd/built-in-server.ts')
     const parts = new Set([...loaded].map(partOf).filter((part) => !/^(?:base\/|features\/\w+\/cli$)/.test(part)))
     expect(parts).toEqual(new Set(['airflow', 'cli', 'core/schedule', 'terminal']))
   })

@@ -37,10 +37,11 @@ const EXCEPTIONS = {
     'undeleteSecretVersion writeSecret',
     'the digests of revoked values are not an entry',
   ],
-  'src/features/adopt/upgrade/move-store.ts': [
+  'src/features/upgrade/compose/content.ts': [
     'destroySecretVersions',
     'only passed to the store, for its filler versions',
   ],
+  'src/features/upgrade/compose/replicate.ts': ['putSettings', "copies an entry's settings with its history"],
   'src/features/access/last-review.ts': ['writeSecret', 'the record of the last access review is not an entry'],
   'src/core/health/published.ts': ['writeSecret', 'the published status is a generated record, not an entry'],
   'src/core/rotation/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],

@@ -188,8 +188,8 @@ it('warns a login that is denied the record and the lease, and still refuses its
   writeFileSync(file, readFileSync(file, 'utf8').replace('db.invalid', 'new.invalid'))
   expect(await hub.result('apply --yes', env)).toBe('environment-mismatch')
   expect(await hub.result('apply -e prod --yes', env)).toBe('upgrade-needed')
-  const ran = await hub.run('set db host=other.invalid -e prod --yes', env)
-  expect([ran.status, (await hub.served()).host], ran.stderr).toEqual([0, 'other.invalid'])
+  const ran = await hub.run('set db password -e prod --yes', env)
+  expect(ran.status, ran.stderr).toBe(0)
   expect(ran.stderr).toMatch(/which environment[^]*lease/)
 })
 

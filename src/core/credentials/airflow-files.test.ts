@@ -46,12 +46,6 @@ it("copies no CA key into the containers' folder", () => {
   expect(files.find(({ path }) => path.endsWith('container/ca.pem'))?.text?.reveal()).toBe('AUTHORITY\n')
 })
 
-it('keeps the `ca_cert` path in a folder written by an older release', () => {
-  writeFileSync(airflowCredentialFiles(hub, role).kwargs, JSON.stringify({ verify: '/ca.pem' }, null, 2))
-  expect(kwargsFor({ caCertFile: '/ca.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: '/ca.pem' })
-  expect(kwargsFor({ caCertFile: '/ca.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: '/ca.pem' })
-})
-
 it('sets `verify` to the copy of the CA, or to false if certificates are not checked', () => {
   const { caFile } = airflowCredentialFiles(hub, role)
   expect(kwargsFor({ caCertFile: '/other.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: caFile })

@@ -56,7 +56,7 @@ it('does not grow with repeated runs', () => {
 })
 
 it.each([
-  ['probes-1.json', [{ workloads: ['container worker'] }]],
+  ['probes-1.json', [{ evidence: 'container worker' }]],
   [
     'probes-1-workloads.json',
     [{ workloads: ['interpreter /opt/a, b/python'], cause: 'no-entry' }, { workloads: ['process 4711'] }],

@@ -121,13 +121,13 @@ describe("a cluster's folder", () => {
   })
 
   it.each([
-    ['empty', ''],
-    ['cut off', 'ab'.repeat(31)],
-    ['not text', Buffer.alloc(32, 0xe9)],
-  ])('rejects a seal.key that is %s', async (_, key) => {
+    ['empty', '', 'cluster-unworkable'],
+    ['cut off', 'ab'.repeat(31), 'cluster-unworkable'],
+    ['not text', Buffer.alloc(32, 0xe9), 'file-not-text'],
+  ])('rejects a seal.key that is %s', async (_, key, code) => {
     mkdirSync(dir)
     writeFileSync(join(dir, 'seal.key'), key)
-    await expect(configure({ node })).rejects.toMatchObject({ code: 'cluster-unworkable' })
+    await expect(configure({ node })).rejects.toMatchObject({ code })
   })
 
   it('rejects a different seal, renamed nodes, and an unrelated folder', async () => {

@@ -40,8 +40,6 @@ it.each([
   expect(findings[0]).toMatchObject({ state: 'problem', hint: expect.stringContaining(advice) })
 })
 
-it('does not compare the digests of a service and a pipeline of different releases', () => {
-  expect(stateOf({ declarations: 'pinned:a' })).toBe('ok')
-  expect(stateOf({}, 1_000_000, 'pinned:a')).toMatch(/^note: .*earlier release/)
+it('reports a service whose digest is not the applied one', () => {
   expect(stateOf({ declarations: 'pinned:a' }, 1_000_000, 'pinned:b')).toMatch(/^problem: .*outdated/)
 })

@@ -132,6 +132,7 @@ describe('a Vault in plenum.yaml', () => {
     'set shift',
     'sync --dsn sqlite:///airflow.db',
     'sync undelete',
+    'upgrade',
     'access review --audit-log audit.log',
     'backup --to backups --recipient age1nqfzpzgef0h2wreyvswr7slhhvwxyld5dq04qa6mzaf5rxtkkqqqwx7s4n',
     'env --out service.env --format shell',

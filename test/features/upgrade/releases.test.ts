@@ -54,7 +54,7 @@ function inVault(place: Place, environment: string, work) {
 
 async function pathsBelow(client, folder: string): Promise<string[]> {
   const names = await listSecrets(client, 'secret', folder)
-  const below = names.map((name) => (name.endsWith('/') ? pathsBelow(client, folder + name) : [folder + name]))
+  const below = names.map(async (name) => (name.endsWith('/') ? pathsBelow(client, folder + name) : [folder + name]))
   return (await Promise.all(below)).flat()
 }
 

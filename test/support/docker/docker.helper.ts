@@ -28,7 +28,7 @@ export function useDocker(): { failedLogins(): number } {
   execFileSync('mkfifo', [join(folder, 'calls')])
   // Opened for writing too, a named pipe neither blocks nor ends.
   const calls = new Socket({ fd: openSync(join(folder, 'calls'), 'r+'), writable: false })
-  createInterface(calls).on('line', async (id) => {
+  const reply = async (id: string) => {
     const call = join(folder, id)
     const [cwd = '', ...args] = readFileSync(`${call}.args`, 'utf8').split('\0').slice(0, -1)
     const [status, output] = await engine.answer(id, cwd, args).then(
@@ -38,7 +38,8 @@ export function useDocker(): { failedLogins(): number } {
     if (!existsSync(folder)) return
     writeFileSync(`${call}.out`, output)
     writeFileSync(`${call}.reply`, `${status}\n`, { flag: 'r+' })
-  })
+  }
+  createInterface(calls).on('line', (id) => void reply(id))
   vi.stubEnv('PATH', [folder, process.env['PATH']].join(delimiter))
   afterAll(async () => {
     vi.unstubAllEnvs()

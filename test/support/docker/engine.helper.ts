@@ -27,7 +27,7 @@ export class Engine {
 
   /** Returns the command's output, or throws its error. A container that it starts gets `id`. */
   async answer(id: string, cwd: string, args: readonly string[]): Promise<string> {
-    const [command, ...rest] = args
+    const [command = '', ...rest] = args
     switch (command) {
       case 'context':
         return 'unix:///stand-in.sock\n'

@@ -17,11 +17,12 @@ export class OpenBaoStandIn {
   /** Serves the store in `folder`, and returns a function that frees the port. */
   async serve(folder: string, port: number): Promise<() => Promise<void>> {
     const store = await this.#open(folder)
-    const front = createServer(async (request, response) => {
+    const serve = async (request, response) => {
       const { status, text } = await answer(store, request)
       if (status >= 400 && request.url?.endsWith('/login')) this.failedLogins += 1
       response.writeHead(status, { 'content-type': 'application/json' }).end(text)
-    })
+    }
+    const front = createServer((request, response) => void serve(request, response))
     await once(front.listen(port, '127.0.0.1'), 'listening')
     return async () => {
       const closed = once(front.close(), 'close')
