@@ -215,9 +215,8 @@ it('uses an old export in place of the database only if the user says so', async
     ...READS,
     'variables.json': '{"tide_key": "outdated-7f3k"}',
   })
-  const done = await adopt(folder, { ...QUICK, dryRun: true })
+  const done = await adopt(folder, QUICK)
   expect([idsOf(done), done.left.map(({ kind }) => kind)]).toEqual([[], ['database']])
-  await adopt(folder, QUICK)
   writeFileSync(join(folder, '.plenum/connections-export.json'), '{}')
   writeFileSync(join(folder, '.plenum/variables-export.json'), '{"tide_key": "kanary"}')
   expect((await adopt(folder, QUICK)).adopted).toBe(true)
