@@ -188,7 +188,7 @@ it('warns a login that is denied the record and the lease, and still refuses its
   writeFileSync(file, readFileSync(file, 'utf8').replace('db.invalid', 'new.invalid'))
   expect(await hub.result('apply --yes', env)).toBe('environment-mismatch')
   expect(await hub.result('apply -e prod --yes', env)).toBe('upgrade-needed')
-  const ran = await hub.run('set db password -e prod --yes', env)
+  const ran = await hub.run('rename db lake -e prod --yes', env)
   expect(ran.status, ran.stderr).toBe(0)
   expect(ran.stderr).toMatch(/which environment[^]*lease/)
 })
