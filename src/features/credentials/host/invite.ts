@@ -24,7 +24,7 @@ import { type OpenHub, requireProject } from '../../../core/runtime/open-hub.ts'
 import { declaredLocations, lookupFolders } from '../../../core/switch-over/vault-values.ts'
 import { lookupsOf } from '../../../core/verify/lookup.ts'
 import { accessOf, centralReader, type HubRole, readersOf, roleOf, shortRoleName } from '../../../hub/index.ts'
-import { type ComposeDetails, type FileTemplate, PLACEHOLDER } from './delivery.ts'
+import { type AirflowDetails, type ComposeDetails, type FileTemplate, PLACEHOLDER } from './delivery.ts'
 import { layoutOf } from './layout.ts'
 import { isInside } from '../../../base/system/programs.ts'
 import type { ClientFile } from '../../../core/credentials/client-file.ts'
@@ -34,6 +34,15 @@ import { hostRecordsFolder } from '../../../hub/access/host-roles.ts'
 import { listSecrets } from '../../../vault/index.ts'
 import { pipelinesIn } from '../../../hub/access/readers.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+
+/** A runner has no Airflow, so it gets no files and repeats no lookups. */
+const RUNNER_DETAILS = {
+  files: [],
+  lookups: [],
+  external: [],
+  isServed: false,
+  values: { locations: [], generation: 'json' },
+} as const satisfies AirflowDetails
 
 export interface InviteOptions extends OperationOptions {
   readonly host: string
@@ -52,7 +61,7 @@ export async function inviteAirflowHost(
   const { order, ...roles } = orderOf(hub, options)
   if (order.purpose === 'ci')
     return inSession(hub, options, 'change', async (session) => ({
-      ...(await createInvitation(session, { ...order, details: sensitive({ files: [], lookups: [] }) })),
+      ...(await createInvitation(session, { ...order, details: sensitive(RUNNER_DETAILS) })),
       role: shortRoleName(roles.reader),
     }))
   const all = lookupsOf(hub.hub, roles.reader)
