@@ -54,7 +54,7 @@ it("supports an Astro project, whose services run as the image's user", async ({
   const names = ['scheduler', 'dag-processor', 'api-server', 'triggerer']
   writeFileSync(
     join(folder, 'astro.json'),
-    JSON.stringify({ services: Object.fromEntries(names.map((name) => [name, service])) }),
+    JSON.stringify({ networks: { airflow: {} }, services: Object.fromEntries(names.map((name) => [name, service])) }),
   )
   const compose = await composeServices(folder, { files: ['astro.json', 'docker-compose.override.yml'] })
   const asked = { connections: ['harbour'], variables: ['TIDE_KEY'], home: '/usr/local/airflow' }

@@ -44,7 +44,10 @@ it('restarts only the containers that mount a deleted credential folder, and onl
   const before = [await startOf('bystander'), await startOf('openbao')]
   await user.run('rm -r .plenum; plenum run -- true')
   const { checks } = (await plenum('status')).json
-  expect(checks.filter(({ state }) => state === 'problem')).toMatchObject([{ code: 'role-files', subject: 'reader' }])
+  expect(checks.filter(({ state }) => state === 'problem')).toMatchObject([
+    { code: 'role-files', subject: 'reader' },
+    { code: 'container-state', evidence: 'container reader' },
+  ])
   expect(await plenum('up')).toMatchObject({ status: 0, json: { service: { restarted: ['reader'] } } })
   expect(await served('region')).toBe('north')
   expect([await startOf('bystander'), await startOf('openbao')]).toEqual(before)
