@@ -17,7 +17,7 @@ version: 1
 hub: demo
 airflow: { version: "3.4", provider: "4.8", backend: plenum }
 environments:
-  dev: { vault: { address: "https://airflow.example.com:8200", ca_cert: cluster/dev/ca.pem } }
+  dev: { vault: { address: "https://airflow.example.com:8200", ca_cert: /etc/plenum/ca.pem } }
 projects:
   shop:
     variables: { day: monday }
@@ -99,7 +99,7 @@ it('joins only if Airflow can read, reports its lookups, and needs one restart t
   await host.run(`rm ${sandbox}; systemctl daemon-reload; sed -i 's/day: monday/night: dark/' plenum.yaml
     plenum apply --yes; ${TIMER}`)
   expect(await status()).toContain('lookups succeeded')
-  await host.run('grep variables/night /var/log/plenum/*.log | grep plenum_monitor')
+  await host.run('grep variables/night /opt/openbao/logs/*.log | grep plenum_monitor')
   expect(await status()).not.toContain('missing or overridden')
   await host.run(
     `rm -r /etc/systemd/system/airflow.service.d; systemctl daemon-reload; systemctl restart ${UNIT}.service`,
@@ -134,7 +134,7 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()
   onTestFinished(site.remove)
-  const [host] = await site.start({ airflow: [] })
+  const [host] = await site.start({ airflow: ['openbao'] })
   await host.run(`${SET_UP}\n${CLONE}`)
   const join = (invited: string, flags = '--compose /srv/hub') =>
     host.attempt(
@@ -228,7 +228,7 @@ it("keeps the values of an Airflow under systemd in a new hub, with the administ
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()
   onTestFinished(site.remove)
-  const [host] = await site.start({ airflow: ['airflow'] })
+  const [host] = await site.start({ airflow: ['airflow', 'openbao'] })
   await host.run(`${SET_UP}
     plenum logout
     mkdir /srv/hub; sed '/^  shop:/,$c\\  shop: {}' plenum.yaml >/srv/hub/plenum.yaml`)
@@ -247,7 +247,7 @@ it("asks the clone's running container as the clone's user, who then keeps its v
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()
   onTestFinished(site.remove)
-  const [host] = await site.start({ airflow: ['docker'] })
+  const [host] = await site.start({ airflow: ['docker', 'openbao'] })
   await host.run(`${SET_UP}\n${CLONE}
     sed -i 's/day: monday/day: { external: true }/' plenum.yaml /srv/hub/plenum.yaml
     plenum apply --yes; printf monday | plenum set day --yes
@@ -288,7 +288,7 @@ it("reports the lookups in the clone's containers, and revokes their old secret 
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()
   onTestFinished(site.remove)
-  const [host] = await site.start({ airflow: ['docker', 'backups'] })
+  const [host] = await site.start({ airflow: ['docker', 'openbao', 'backups'] })
   const join =
     'plenum credentials invite airflow --host airflow.example.com | plenum credentials join --yes --compose /srv/hub'
   // The engine is outside the host, so the folder to mount is kept on a volume that both see.
