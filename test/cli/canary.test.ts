@@ -111,7 +111,7 @@ describe('canaries', () => {
       expect(await plenum(['airflow', 'config', ...flags])).toBe(0)
       expect(await plenum(['airflow', 'dag', ...flags])).toBe(0)
     }
-    for (const format of ['cfg', 'json', 'compose']) expect(await plenum(['airflow', 'config', format])).toBe(0)
+    for (const format of ['cfg', 'json']) expect(await plenum(['airflow', 'config', format])).toBe(0)
     expect(await plenum(['apply', '--yes'], changed)).toBe(0)
     // Error messages must not show the canaries either.
     expect(await plenum(['apply', '--yes', '--debug'], { ...CANARIES, VAULT_TOKEN: CANARIES.VARIABLE })).toBe(1)

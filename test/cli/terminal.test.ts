@@ -183,6 +183,8 @@ describe('a terminal', () => {
     const compose = 'services:\n  scheduler:\n    image: apache/airflow:3.3.2\n    command: scheduler\n'
     writeFileSync(join(project, 'compose.yaml'), compose)
     const terminal = new Terminal('cd ../project-* && plenum adopt')
+    await terminal.shows(/Trust the files/)
+    terminal.press('n')
     await terminal.shows(/Show the diff first/)
     terminal.press('C-c')
     await terminal.shows(/nothing was changed\nstatus 1/)

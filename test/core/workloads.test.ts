@@ -10,9 +10,11 @@ import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { findWorkloads, locationOf } from '../../src/core/workloads/find.ts'
 import { SMALL } from '../support/adopt.helper.ts'
+import { useDocker } from '../support/docker/docker.helper.ts'
 import { newPlace, plenum, UP, usePlaces } from '../support/hub-place.helper.ts'
 
 usePlaces()
+useDocker()
 
 const { signal } = new AbortController()
 const AGREED = { obtain: async () => true, isWithheld: () => false }
@@ -39,6 +41,12 @@ class Machine {
     return this.write({
       'plenum.yaml': `version: 1\nhub: demo\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: ${dev}\nprojects:\n  pit:\n    variables:\n      region: north\n`,
     })
+  }
+
+  /** Lets adopt find the stand-in that runs the Vault service. */
+  withDocker(): this {
+    this.env['PATH'] += `:${process.env['PATH']}`
+    return this
   }
 
   install(name: string, script = '', folder = '../home/bin'): this {
@@ -126,7 +134,7 @@ describe('consent', () => {
   })
 
   it('comes from confirming adopt, but not from init or a dry run', async () => {
-    const machine = new Machine().write(SMALL)
+    const machine = new Machine().withDocker().write(SMALL)
     rmSync(join(machine.hub, 'plenum.yaml'))
     await machine.plenum('init --yes')
     expect(locationOf(machine.open())).toEqual({ compose: { files: ['compose.yaml'] } })
@@ -138,6 +146,7 @@ describe('consent', () => {
 
   it('does not come from adopt for a command that plenum.yaml brought', async () => {
     const machine = new Machine()
+      .withDocker()
       .write(SMALL)
       .declare({ command: ['hop'] })
       .install('hop')
@@ -178,9 +187,13 @@ describe('Docker', () => {
 
   it('leads to the containers of an adopted Astro project, and says why one does not answer', async () => {
     const machine = new Machine()
+      .withDocker()
       .declare(undefined)
       .write({ 'sky/.astro/config.yaml': '', 'sky/Dockerfile': 'FROM astrocrpublic.azurecr.io/runtime:3.1-1\n' })
-    await machine.plenum('adopt --yes --skip database --backend plenum')
+    const { status, stdout, stderr } = await machine.plenum('adopt --yes --skip database --backend plenum')
+    expect(status, stdout + stderr).toBe(0)
+    // plenum.yaml has a value that is not in the new store yet.
+    expect(stdout + stderr).toMatch(/plenum up\n\s+cd sky/)
     expect(locationOf(machine.open())).toEqual({ compose: { files: ['sky/docker-compose.override.yml'] } })
     const Labels = {
       'io.astronomer.docker.cli': 'true',

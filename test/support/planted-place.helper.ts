@@ -315,13 +315,13 @@ export function echo(answer: Answer, isEchoed: Meddle): Meddle {
 
 /**
  * Searches everything that was printed, written, removed or passed to other programs, and returns where planted values
- * were found. Call it last.
+ * were found. Call it last. Unless the commands remove no file, it fails if the probe has copied none.
  */
-export function leaks(): string[] {
+export function leaks({ removesFiles = true } = {}): string[] {
   noteChildren()
   // Node's diagnostic reports and core dumps can contain any secret, so each one counts as a leak.
   const reports = filesBelow(work).filter((path) => /\/(?:report\.\d+\.[^/]*\.json|core(?:\.\d+)?)$/.test(path))
-  if (readdirSync(kept).length === 0) throw new Error('the probe was not at work')
+  if (removesFiles && readdirSync(kept).length === 0) throw new Error('the probe was not at work')
   return [
     ...[...said].flatMap(([who, text]) => search(who, text)),
     ...searchFolder(search, work, sources),

@@ -14,6 +14,7 @@ import { usesLocalVault } from '../../core/runtime/with-vault.ts'
 import { requireUnix } from '../../base/system/platform.ts'
 import { NotEditable } from '../../hub/index.ts'
 import type { Plan } from '../../core/plan/index.ts'
+import { commandLine } from '../../base/findings/command-line.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { importEntries } from '../import/index.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
@@ -46,6 +47,8 @@ export interface AdoptOptions extends PlanOptions, ConfirmationOptions, RemoveRo
   readonly airflow?: string | undefined
   /** Whether the user confirmed in advance. A run that changes nothing does not call `approve`. */
   readonly yes?: boolean | undefined
+  /** False if `approve` does not ask about the proposal, so that it gives no consent to ask Airflow. Default true. */
+  readonly givesConsent?: boolean | undefined
 }
 
 /** The result of `plenum adopt`. A dry run predicts the outcome of a real run, but skips verification. */
@@ -125,7 +128,8 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   // Loading the DAGs executes their code, so the user must agree to it. A run with no changes has no confirmation
   // prompt, so it loads the DAGs only if the user passed --airflow.
   const airflow = proves ? (options.airflow ?? (isIdle ? undefined : activeAirflow(project))) : undefined
-  const consent = isIdle && options.yes !== true && options.trust !== true ? undefined : planned.probeConsent
+  const isConfirmed = options.givesConsent !== false && (!isIdle || options.yes === true)
+  const consent = isConfirmed || options.trust === true ? planned.probeConsent : undefined
   const permissions = [
     ...(consent ? [{ where: 'trust', text: `verify, why and test may run ${consent.target}` }] : []),
     ...(airflow
@@ -158,7 +162,9 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   if (consent !== undefined) saveProbeConsent(planned.hub, consent, options.observer)
   await prove()
   const rows = removeOld || verdict(proof).adopted ? await removeRows(planned, options) : undefined
-  const next = connection?.next() ?? []
+  // The service needs no `plenum up`, unless plenum.yaml has values that were never applied.
+  const needsUp = planned.hub.target.kind === 'service' && proof?.isVerified === false && proof.lacksValuesOnly
+  const next = connection === undefined ? [] : [...(needsUp ? [commandLine('up')] : []), ...connection.next()]
   const status = isIdle && !rows?.removed.length ? 'unchanged' : 'done'
   return { ...result, ...verdict(proof, rows), proof, rows, pods, status, next }
 }

@@ -52,6 +52,7 @@ export const rewireChart: Migration = async ({ options, observer, signal }) => {
     show: () => undefined,
     mayRun: async () => false,
     approve: async () => true,
+    givesConsent: false,
   }
   const { files, vault, remarks, left } = await adopt(project.folder, { ...rewiring, dryRun: true })
   if (files.length === 0)

@@ -84,8 +84,8 @@ export async function verifyAdoption(
       // Malformed values and placeholders do not count, because tasks got the same ones before the adoption.
       const { ok, lookups, isolation } = withValuesAsWarnings({ ...withoutUntried(report), values: [] })
       const dags = await load(planned, after, after.some(({ readsHub }) => readsHub) ? endpoint : undefined, options)
-      // With the embedded server, the next step is `plenum up`, which writes the values in plenum.yaml.
-      const isUpNext = hub.target.kind === 'embedded'
+      // With a Vault on this machine, the next step is `plenum up`, which writes the values in plenum.yaml.
+      const isUpNext = hub.target.kind !== 'remote'
       const failed = lookups.filter(({ outcome }) => outcome.kind !== 'resolved')
       return {
         findings,

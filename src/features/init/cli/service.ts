@@ -48,6 +48,7 @@ function wire(
       show: () => undefined,
       mayRun: async () => false,
       approve: async () => true,
+      givesConsent: false,
       ...how,
     }),
   )

@@ -86,6 +86,7 @@ async function planRewiring(open: OpenHub, project: Project, context: UpgradeCon
     show: () => undefined,
     mayRun: async () => false,
     approve: async () => true,
+    givesConsent: false,
   }
   const { files, remarks } = expecting(
     'planned',
