@@ -7,7 +7,6 @@ import { requireCurrentWiring } from '../../core/runtime/old-wiring.ts'
 import { type OpenHub, openHub, reopenHub, shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { setValue } from '../../hub/index.ts'
-import { projectOf } from '../adopt/index.ts'
 import type { UpgradeContext, UpgradeStep } from './migration.ts'
 
 export async function upgradeBackend({ options, observer, signal }: UpgradeContext): Promise<UpgradeStep | undefined> {
@@ -29,18 +28,12 @@ export async function upgradeBackend({ options, observer, signal }: UpgradeConte
     changes: [`set airflow.backend to plenum in ${file}, so that tasks get no old values during an outage`],
     async run() {
       withKey(reopenHub(open, 'unchecked')).write()
-      return [`Commit ${file}.`, stepForClass(open)]
+      return [
+        `Commit ${file}.`,
+        `Keep Airflow's credential folder on PYTHONPATH, as ${plenum('run')} and Plenum's settings do. If your unit or image replaces that variable, use the wheel (docs/reference/secrets-backend.md).`,
+      ]
     },
   }
-}
-
-/** The key changes only the settings that Plenum generates. */
-function stepForClass(open: OpenHub): string {
-  const { kind, files } = projectOf(open).deployment
-  const wheel = 'the wheel (docs/reference/secrets-backend.md)'
-  return kind === 'cfg'
-    ? `${files[0]} still has the provider's backend. Start Airflow with ${plenum('run')}, which overrides it, or use ${wheel}.`
-    : `Keep Airflow's credential folder on PYTHONPATH, as ${plenum('run')} and Plenum's settings do. If your unit or image replaces that variable, use ${wheel}.`
 }
 
 function withKey(open: OpenHub): FileEdits {

@@ -27,6 +27,7 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import { environmentPath } from '../../hub/access/record-rules.ts'
 import { accessOf, isConfined } from '../../hub/index.ts'
 import { planAdminSetup } from '../admin/index.ts'
+import { projectOf } from '../adopt/index.ts'
 import { publishIndexes } from '../publish/index.ts'
 import type { UpgradeContext, UpgradeStep } from './migration.ts'
 
@@ -45,7 +46,7 @@ export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep
     ],
     async run() {
       await inVault(open, context, { readOnly: false }, (session) => rewrite(session, planned))
-      return nextSteps(open)
+      return [...nextSteps(open), ...stepsForConfig(open)]
     },
   }
 }
@@ -126,4 +127,13 @@ function nextSteps({ run, environment, target }: OpenHub): string[] {
   if (target.kind !== 'remote' || existsSync(run.airflowEnv(environment)))
     return [`Run \`${commandLine('up')}\` to update Airflow's files on this machine, and restart Airflow.`]
   return [`Give Airflow its new files (docs/operate/upgrade.md#restart-airflow), and run ${plenum('status')}.`]
+}
+
+/** Earlier releases wrote the provider's class into airflow.cfg, which Plenum's generated settings do not change. */
+function stepsForConfig(open: OpenHub): string[] {
+  const { kind, files } = projectOf(open).deployment
+  if (kind !== 'cfg' || (open.hub.airflow.backend ?? 'plenum') !== 'plenum') return []
+  return [
+    `${files[0]} still has the provider's backend. Start Airflow with ${plenum('run')}, which overrides it, or use the wheel (docs/reference/secrets-backend.md).`,
+  ]
 }

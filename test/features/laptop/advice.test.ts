@@ -250,6 +250,7 @@ it.runIf(process.platform === 'linux')("forgets a process's failure once it has 
       state: 'problem',
       subject: null,
       evidence,
+      workloads: evidence.split(', '),
       message: 'old',
       hint: 'restart',
     }

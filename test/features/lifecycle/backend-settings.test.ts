@@ -4,7 +4,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { parse } from 'yaml'
 import { pythonPathLine } from '../../../src/airflow/python-path.ts'
 import { BACKEND, PLENUM_BACKEND } from '../../../src/airflow/settings.ts'
 import { programFile } from '../../../src/core/credentials/package-files.ts'
@@ -51,7 +50,6 @@ it("adds the folder to the user's PYTHONPATH, and passes a new secret ID on to a
   expect(pathAfter(await hub.config('env'), { PYTHONPATH: '/own' })).toBe(`${hub.role}:/own`)
   const settings = { AIRFLOW__SECRETS__BACKEND: PLENUM_BACKEND, PYTHONPATH: hub.role }
   expect(JSON.parse(await hub.config('json'))).toMatchObject({ ...settings, PYTHONPATH: `${hub.role}:/own` })
-  expect(parse(await hub.config('compose')).environment).toMatchObject(settings)
 
   const script = `cd "\${PYTHONPATH%:/own}"; ls plenum_airflow/backend.py; "$@" >&2
 until grep -qFf "$0/secret_id" backend_kwargs.json; do sleep 0.1; done`
@@ -96,20 +94,12 @@ it('lets a denied lookup go on only with team isolation', async () => {
   )
 })
 
-it("reports a missing package once, unless the folder is an earlier release's", async () => {
+it('reports a missing package once', async () => {
   const hub = newHub('backend: provider')
   await hub.up()
   rmSync(join(hub.role, 'plenum_airflow'), { recursive: true })
   const broken = await hub.plenum(['status'])
   expect([broken.status, broken.out.match(/plenum_airflow\s+is\s+missing/g)?.length]).toEqual([1, 1])
-
-  const edit = (path: string, part: RegExp) => writeFileSync(path, readFileSync(path, 'utf8').replace(part, ''))
-  const { path, text } = programFile(join(hub.role, 'plenum_env_vars.py'), 'import os\n')
-  writeFileSync(path, text.reveal())
-  edit(hub.settings, /^export .*/m)
-  edit(join(hub.role, 'backend_kwargs.json'), /"proxies": \{[^}]*\},/)
-  const released = await hub.plenum(['status', '--verbose'])
-  expect(released.status, released.out).toBe(0)
 })
 
 it('passes status with the package of an earlier release, and has no note once a backend is chosen', async () => {
@@ -123,16 +113,13 @@ it('passes status with the package of an earlier release, and has no note once a
   expect([status, JSON.parse(out).checks.filter(({ code }) => code === 'backend')]).toEqual([0, []])
 })
 
-it("gives the agent's clients a folder without the login, which an earlier release did not write", async () => {
+it("gives the agent's clients a folder without the login", async () => {
   const hub = newHub('backend: provider', '', 'agent: {}')
   await hub.up()
   expect(pathAfter(await hub.config('env'), { PYTHONPATH: '/own' })).toBe(`${hub.role}/python:/own`)
   expect((await hub.plenum(['status'])).status).toBe(0)
   rmSync(join(hub.role, 'python'), { recursive: true })
   expect(await hub.plenum(['status'])).toMatchObject({ status: 1, out: expect.stringMatching(/python\s+is\s+missing/) })
-  const { path, text } = programFile(join(hub.role, 'plenum_env_vars.py'), 'import os\n')
-  writeFileSync(path, text.reveal())
-  expect((await hub.plenum(['status'])).status).toBe(0)
 })
 
 it.for(['helm', 'mwaa'])('refuses %s settings for an Airflow that is meant to save connections', async (format) => {

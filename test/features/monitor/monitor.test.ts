@@ -199,13 +199,13 @@ it('keeps a limited number of undeclared IDs, for a limited time', () => {
   expect([failures(2), failures(20)]).toEqual([1002, 1])
 })
 
-it('writes its config files, and replaces them only with --force', async () => {
+it('writes its config files, and replaces them only with --overwrite', async () => {
   expect(await run('config')).toMatchObject({ status: 2 })
   expect((await run('config --mail-to old@example.com')).errors).toContain(
     'alerts for project analytics are sent only to',
   )
   expect(await run('config --mail-to ops@example.com')).toMatchObject({ status: 2 })
-  expect(await run('config --mail-to ops@example.com --force')).toMatchObject({ status: 0 })
+  expect(await run('config --mail-to ops@example.com --overwrite')).toMatchObject({ status: 0 })
   expect(read('monitoring/dev/alertmanager.yml.old')).toContain('old@example.com')
 })
 

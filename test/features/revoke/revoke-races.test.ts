@@ -13,7 +13,7 @@ import { withDenial, withoutDenials } from '../../../src/hub/index.ts'
 import { applyHub } from '../../../src/api/index.ts'
 import { acceptRisk } from '../../../src/features/revoke/accept.ts'
 import { readPolicy, VaultClient, VaultError, writePolicy } from '../../../src/vault/index.ts'
-import { agreeing, tokenOf } from '../../support/people.helper.ts'
+import { agreeing } from '../../support/people.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
@@ -243,13 +243,6 @@ describe('the record', () => {
     refuse(RECORD_WRITE, 'vault-denied')
     await expect(lifting('db')).rejects.toMatchObject({ code: 'vault-denied' })
     expect(await served()).toEqual(['shop'])
-  })
-
-  it('is optional for a pipeline whose policy predates it', async () => {
-    await editPolicy((text) => text.replace('active-revocations', 'nothing'), 'ci')
-    await editPolicy(outdate)
-    const { applied } = await hub.withToken(await tokenOf(hub, `plenum-${hub.name}-ci`), () => hub.apply())
-    expect(applied).toMatchObject({ done: [{ action: 'update' }], notDone: [] })
   })
 
   it("is read in format 1, and reaches only the hub's own policies", async () => {

@@ -1,5 +1,6 @@
 /** Tests `plenum upgrade` on the Compose projects that earlier releases wired. */
-import { rmSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { startTestServer } from '../../../src/api/testing.ts'
@@ -33,6 +34,19 @@ it.each([
   await sample.plenum('adopt --undo --yes')
   expect(sample.read('compose.yaml')).toBe(ORIGINAL['compose.yaml'])
   expect(sample.read('.env').replaceAll(/["']/g, '')).toBe(ORIGINAL['.env'].replace('kanary-2', token))
+})
+
+it('refuses the old store on a branch from before the upgrade, until that is upgraded too', async () => {
+  const sample = sampleOf('0.4.0-embedded')
+  const files = ['plenum.yaml', 'compose.yaml'].map((name) => [join(sample.cwd, name), sample.read(name)])
+  await sample.plenum('upgrade --yes')
+  await sample.plenum('restore tide_token 1 --yes')
+  expect(await sample.plenum('trust list')).not.toContain('docker exec')
+  for (const [path, text] of files) writeFileSync(path, text)
+  for (const line of ['show tide_token', 'restore tide_token 1 --yes'])
+    expect(await sample.plenum(line, 1)).toContain('[upgrade-needed]')
+  await sample.plenum('upgrade --yes')
+  expect(await sample.plenum('show tide_token --reveal')).toBe('kanary-2')
 })
 
 it('moves the history of the values', async () => {

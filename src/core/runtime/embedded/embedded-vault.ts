@@ -9,6 +9,7 @@ import { afterConsent, embeddedEndpoint, type Endpoint, endpointOf, notRunning }
 import type { HeldWork, HoldOptions, LocalVault, StopOptions } from '../local-vault-type.ts'
 import { checkEmbeddedStore, findEmbeddedLoss } from './missing-store.ts'
 import { findRun, type OpenHub, shown } from '../open-hub.ts'
+import { requireUnmovedStore } from '../service/earlier-store.ts'
 import { addressAt, atAnyPort, settlePort } from './ports.ts'
 import { findRunning } from './running.ts'
 import { isAlive } from '../../../base/system/proc.ts'
@@ -42,6 +43,7 @@ async function find(hub: OpenHub): Promise<Endpoint | undefined> {
 
 async function hold<T>(options: HoldOptions, work: HeldWork<T>): Promise<T> {
   const { hub, observer, readOnly = false } = options
+  requireUnmovedStore(hub)
   // If another command holds the store's lock, that command may stop the server at any moment. Do not rely on the
   // server in that case.
   const running = isOthersTurn(hub) ? undefined : await find(hub)

@@ -10,6 +10,7 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { writePrivateFile } from '../../../base/system/private-files.ts'
 import { realPath } from '../../../base/system/programs.ts'
 import { forgetStore } from '../embedded/missing-store.ts'
+import { hasOldWiring } from '../old-wiring.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { hasStore } from '../store-location.ts'
 import { findServiceStore } from './store.ts'
@@ -36,7 +37,21 @@ export function hasEarlierStore(hub: OpenHub): boolean {
   if (findServiceStore(hub)?.isReplacement === true) return false
   const keys = oldKeysFolder(hub)
   if (hasOldKeys(keys) && !existsSync(join(keys, MOVED))) return true
-  return hasStore(hub.run.home) && ![join(hub.run.home, MOVED), embeddedMarker(hub)].some((file) => existsSync(file))
+  return hasStore(hub.run.home) && !hasMoved(hub)
+}
+
+function hasMoved(hub: OpenHub): boolean {
+  return [join(hub.run.home, MOVED), embeddedMarker(hub)].some((file) => existsSync(file))
+}
+
+/** A branch from before the upgrade would read outdated values, and write where nobody reads. @throws {CommandError} */
+export function requireUnmovedStore(hub: OpenHub): void {
+  if (hasOldWiring(hub) && hasMoved(hub))
+    throw new CommandError(
+      'upgrade-needed',
+      `the values of ${hub.environment} have moved to the Vault service, but this branch still has the embedded server`,
+      { hint: `merge the commit that upgraded the project, or run ${plenum('upgrade', hub.environment)}` },
+    )
 }
 
 /** @throws {CommandError} */

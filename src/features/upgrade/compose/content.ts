@@ -93,7 +93,7 @@ async function copyAll(session: StoreSession, old: Content, wins: Winner): Promi
     const hasHistory =
       !isReplica || [...values].every(([version, data]) => isSameOrAbsent(data, copy.values.get(version)))
     if (hasHistory && isSameOrAbsent(newestOf(copy), newestOf(original))) return []
-    if (!isReplica && !mayReplace) return [original]
+    if (!isReplica && !mayReplace) return isRecord ? [] : [original]
     throw new CommandError('move-unfinished', `${path} was copied, but the service returns something else`)
   })
   return kept.flat()

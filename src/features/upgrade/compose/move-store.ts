@@ -36,7 +36,7 @@ export const moveOwnStore: Migration = async (context) => {
 /** Warns of what does not move, and returns the line for the plan. */
 export function announceMove({ entries, where, warnings }: OldStore, { observer }: OperationOptions): string {
   for (const text of warnings) warn(observer, text)
-  return `copy ${plural(entries.length, 'entry', 'entries')} with all versions from ${where} to the Vault service, and keep the old store`
+  return `copy ${plural(entries.length, 'entry', 'entries')} with all versions from ${where} to the Vault service, then stop the old server and keep its store`
 }
 
 /** Reads the old store again, because it may have changed since the plan. @throws {CommandError | VaultError} */

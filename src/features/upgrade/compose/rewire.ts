@@ -103,7 +103,7 @@ async function planRewiring(open: OpenHub, project: Project, context: UpgradeCon
       if (moves) await moveStore(hub, hasEarlierStore(hub) ? 'old' : 'service', context)
       const { next } = expecting('done', await adopt(project.folder, { ...rewiring, dryRun: false }))
       return [
-        `Run ${plenum('up', environment)}, and then \`${next.join(' && ')}\`.`,
+        `Run ${plenum('up', environment)}, and then \`${next.join(' && ').replace(' up -d', ' up -d --remove-orphans')}\`.`,
         `Commit the edits. Each teammate then runs ${plenum('upgrade', environment)} and ${plenum('up', environment)}.`,
       ]
     },
