@@ -237,7 +237,7 @@ describe('a node with Shamir shares', () => {
     writeFileSync(c.at('.plenum/credentials/prod/airflow/secret_id'), 'unknown')
     expect((await clusterStatus(c.hub, c.how())).errors).toMatchObject([{ code: 'credentials-ending' }])
     expect((await renewCredentials(c.hub, c.how())).denied).toEqual(['airflow'])
-    expect(await c.run('login --password-file -', `${PASSWORD}\r\n`)).toMatchObject({ status: 0, stdout: '' })
+    expect(await c.run('login --admin --password-file -', `${PASSWORD}\r\n`)).toMatchObject({ status: 0, stdout: '' })
     for (const command of ['renew', 'harden'])
       expect(await preview(command)).toContain('would issue a secret ID for role plenum-keys-airflow')
     expect((await renewCredentials(c.hub, c.how())).issued).toEqual(['airflow'])

@@ -52,7 +52,7 @@ it('invalidates all credentials on the lost machine', async () => {
       )
   const airflow = () =>
     Object.fromEntries(['role_id', 'secret_id'].map((name) => [name, read(`.plenum/credentials/prod/airflow/${name}`)]))
-  const session = (await c.run('login --password-file - --print-token', PASSWORD)).stdout.trim()
+  const session = (await c.run('login --admin --password-file - --print-token', PASSWORD)).stdout.trim()
   const lost = { airflow: airflow(), ca: read('cluster/prod/ca.pem'), nodeKey: read('cluster/prod/bao-1/node.key') }
   const orphan = await c.ask((client) =>
     createChildToken(client, { no_parent: true, policies: ['plenum-keys-operator'] }),

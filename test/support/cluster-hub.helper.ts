@@ -84,11 +84,14 @@ export async function keyedCluster(count: 1 | 3, options: Partial<ConfigOptions>
       return withClient(openClient(endpoint, tokens ?? tokensFor(hub, { as: 'operator', endpoint })), work)
     },
     async run(words: string, input = '') {
-      const ran = await runPlenum(['cluster', ...words.split(' '), '-e', 'prod'], {
-        cwd: home,
-        env: process.env,
-        input,
-      })
+      const ran = await runPlenum(
+        [...(words.startsWith('login') ? [] : ['cluster']), ...words.split(' '), '-e', 'prod'],
+        {
+          cwd: home,
+          env: process.env,
+          input,
+        },
+      )
       printed.push(ran.stdout, ran.stderr)
       return ran
     },

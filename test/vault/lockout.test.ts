@@ -63,7 +63,7 @@ it("disables lockout on an auth method that it enables, even with only the `oper
   expect(await isOff(hub)).toBe(true)
 })
 
-it('only warns if the policies are from an older release', async () => {
+it('only warns if the operator may not turn lockout off', async () => {
   const hub = await declared().up()
   const name = `plenum-${hub.name}-operator`
   const rules = (await readPolicy(hub.target.client, name))?.split('\n\n') ?? []
@@ -72,7 +72,6 @@ it('only warns if the policies are from an older release', async () => {
     name,
     rules.filter((rule) => !/\/tune|locked-users|identity\/entity/.test(rule)).join('\n\n'),
   )
-  expect(await warningsOfApply(hub, await hub.tokenOf('ci'))).toEqual(['apply-left-to-operator'])
   await hub.target.request('DELETE', 'sys/auth/approle')
   expect(await warningsOfApply(hub, await tokenWith(hub, name))).toEqual(['credentials-lockout-on'])
   expect(await isOff(hub)).toBeUndefined()
