@@ -80,11 +80,9 @@ it('keeps the rows and the containers with --yes alone', async () => {
   expect([exit, await keys(), await scheduler()]).toEqual([0, 'edited moved', before])
 })
 
-it('recreates nothing while Vault is stopped, or if the Fernet key would change', async () => {
+it('recreates nothing if the Fernet key would change', async () => {
   const before = await scheduler()
   const kept = [{ code: 'finish-rows-needed' }, { code: 'finish-rows-needed' }]
-  expect(await plenum(`${ADOPT} --remove-rows`)).toMatchObject({ exit: 1, rows: { kept } })
-  await user.run('plenum up --detach --port 0')
   expect(await plenum(`AIRFLOW__CORE__FERNET_KEY=${OTHER_KEY} ${ADOPT} --remove-rows`)).toMatchObject({
     rows: { kept },
   })

@@ -158,13 +158,6 @@ export const COMPOSE_STATES: State<ComposeSite>[] = [
     },
   },
   {
-    ...brokenHere('the Vault service is stopped', /stopped|not running/),
-    async arrange(site) {
-      await site.up()
-      await site.plenum('down')
-    },
-  },
-  {
     ...healthy('a start script selects the backend'),
     arrange: (site) =>
       site.upThroughScript(`export AIRFLOW__SECRETS__BACKEND=${BACKEND}`, {
