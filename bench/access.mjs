@@ -26,7 +26,7 @@ function writeLog(file, real, lines) {
     .slice(0, 2)
     .join('\n')
   const start = Date.now() - SPAN
-  for (let done = 0; done < lines; ) {
+  for (let done = 0; done < lines;) {
     let text = ''
     for (let n = 0; n < 2000 && done < lines; n += 1) {
       done += 2

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { mapBounded } from '../dist/base/concurrency/index.js'
 import { openHub, silent } from '../dist/api/index.js'
 import { withVault } from '../dist/core/runtime/with-vault.js'
@@ -66,7 +66,7 @@ async function measure(server, objects, note) {
       join(folder, 'plenum.yaml'),
       `version: 1\nhub: bench\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: ${vault} }\nprojects:\n  one: { variables: { one_name: text } }\n`,
     )
-    const take = ['backup', '--to', 'backups', '--recipient', await identityToRecipient(await generateIdentity())]
+    const take = ['backup', '--to', 'backups', '--recipient', await identityToRecipient(await generateX25519Identity())]
     note(`backup: filling ${name}`)
     if (server === undefined) {
       await plenum('up', '--port', '0', '--detach')

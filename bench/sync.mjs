@@ -77,7 +77,7 @@ async function followed(folder, { dsn, fernetKey }, passes) {
   const child = start(folder, [...source, '--interval', `${INTERVAL_MS}ms`, '--listen', `127.0.0.1:${port}`])
   try {
     const times = []
-    for (let before = await passesSeen(port); times.length < passes; ) {
+    for (let before = await passesSeen(port); times.length < passes;) {
       await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS / 4))
       const now = await passesSeen(port)
       if (now.changes > (before?.changes ?? 0)) times.push(now.ms)

@@ -97,7 +97,7 @@ export async function load({ minutes, seed, note, print }) {
       await login()
       while (performance.now() < end) {
         const roll = random()
-        const status = await moves.find(([to]) => roll < to)[1]()
+        const status = await moves.find(([to]) => roll < Number(to))[1]()
         count('requests')
         // The token has expired, as it should.
         if (status === 403) await login()

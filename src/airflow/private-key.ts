@@ -68,7 +68,7 @@ function canDecrypt({ format, bytes, pem }: PrivateKey): boolean {
   if (format === 'traditional') return /DEK-Info: (?:AES|DES-EDE3)-/.test(pem)
   let rounds = 1
   // Visits each DER element: steps into a sequence, and over anything else.
-  for (let at = 0; at + 1 < bytes.length; ) {
+  for (let at = 0; at + 1 < bytes.length;) {
     const [tag, size] = [bytes.charCodeAt(at), bytes.charCodeAt(at + 1)]
     const start = at + 2 + Math.max(0, size - 0x80)
     const end = start + (size < 0x80 ? size : numberIn(bytes.slice(at + 2, start)))

@@ -228,7 +228,7 @@ export class VaultClient implements LoginTransport {
     const waitBudget = new WaitBudget(this.#maxRetries > 0, this.#random)
     // The number of other addresses to try before backing off.
     let others = this.#addresses.length - 1
-    for (let retry = 0; ; ) {
+    for (let retry = 0; ;) {
       const last = retry >= this.#maxRetries
       const address = this.#addresses.length === 1 ? this.address : await this.#servingAddress()
       const call = { address, ...prepared }

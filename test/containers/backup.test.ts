@@ -1,7 +1,7 @@
 /** Backups of the OpenBao service, on a real engine. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { expect, it, onTestFinished } from 'vitest'
 import { newSealKey } from '../../src/core/runtime/service/login.ts'
 import { withScratchContainer } from '../../src/features/backup/scratch-container.ts'
@@ -12,7 +12,7 @@ it('restores a lost store with the command that the error offers, and reapplies 
   skip(NO_COMPOSE !== undefined, NO_COMPOSE)
   const user = userWith(join(import.meta.dirname, 'service-project'), `backup-${Date.now()}`)
   onTestFinished(() => user.remove())
-  const identity = await generateIdentity()
+  const identity = await generateX25519Identity()
   await user.run(`echo ${identity} >KEY_FILE
     AIRFLOW_VAR_TIDE=high plenum up
     for id in kept removed; do echo made-up | plenum add variable $id --yes; done

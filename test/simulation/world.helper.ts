@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable, Writable } from 'node:stream'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { DatabaseSync } from 'node:sqlite'
 import { vi } from 'vitest'
 import { run } from '../../src/cli/run.ts'
@@ -115,7 +115,7 @@ export class World {
       checkout.write('legacy.env', legacyFile(`${CANARY}reports-0`))
     }
     pipeline.write('variables', variables.join(''))
-    const key = await generateIdentity()
+    const key = await generateX25519Identity()
     writeFileSync(join(this.folder, 'backup.key'), key, { mode: 0o600 })
     writeFileSync(join(this.folder, 'backup.pub'), await identityToRecipient(key))
     writeFileSync(join(this.folder, 'shares'), this.vaults.prod.share ?? '', { mode: 0o600 })

@@ -1,7 +1,7 @@
 /** A hub with a key and a folder for its backups, for operations that run in the test's process. */
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { vi } from 'vitest'
 import { type OpenHub, openHub, type OperationEvent, silent } from '../../src/api/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
@@ -27,7 +27,7 @@ export async function backupsOf({ hub, home }: Place): Promise<Backups> {
     .stubEnv('XDG_DATA_HOME', undefined)
     .stubEnv('VAULT_ADDR', undefined)
     .stubEnv('VAULT_TOKEN', undefined)
-  const [identity, key] = [join(home, 'backup.key'), await generateIdentity()]
+  const [identity, key] = [join(home, 'backup.key'), await generateX25519Identity()]
   writeFileSync(identity, key)
   const recipient = await identityToRecipient(key)
   const warnings: OperationEvent[] = []

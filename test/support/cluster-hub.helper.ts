@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { generateKey } from 'openpgp'
 import { vi } from 'vitest'
 import type { ConfigOptions } from '../../src/features/cluster/configure.ts'
@@ -55,7 +55,7 @@ export async function keyedCluster(count: 1 | 3, options: Partial<ConfigOptions>
   const nodes = await startNodes(count, { ...options, hub: home })
   writeFileSync(at('plenum.yaml'), `${text}${environmentText(nodes.folder, where)}\n`)
   for (const name of ['a', 'b']) {
-    const identity = await generateIdentity()
+    const identity = await generateX25519Identity()
     writeFileSync(at(`${name}.key`), identity)
     writeFileSync(at(`${name}.pub`), await identityToRecipient(identity))
   }

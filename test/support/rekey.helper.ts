@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { readBackupState } from '../../src/core/backups/state.ts'
 import { environmentText } from '../../src/core/cluster/folder.ts'
@@ -81,7 +81,7 @@ export function rekeyCases(kind: 'vault' | 'openbao', seal: 'shamir' | 'static' 
     vi.stubEnv('HOME', home)
     for (const name of ['XDG_CONFIG_HOME', 'VAULT_TOKEN', 'VAULT_ADDR']) vi.stubEnv(name, undefined)
     for (const name of ['a', 'b', 'c']) {
-      const identity = await generateIdentity()
+      const identity = await generateX25519Identity()
       writeFileSync(at(`${name}.key`), identity)
       writeFileSync(at(`${name}.pub`), await identityToRecipient(identity))
     }

@@ -158,7 +158,7 @@ class OpenDatabase implements AirflowDatabase {
 async function* pagesOf(shape: Shape, reader: DatabaseReader): AsyncGenerator<RawRow[]> {
   for (const table of ['connection', 'variable'] as const) {
     const sql = selectPage(table, shape, reader.dialect)
-    for (let after = BELOW_ALL_IDS; ; ) {
+    for (let after = BELOW_ALL_IDS; ;) {
       const page = await reader.query(sql, [after])
       const rows = page.map((cells) => rawRow(table, cells, shape, reader.decode))
       yield rows

@@ -32,12 +32,14 @@ export function isAgeRecipient(given: string): boolean {
 
 /**
  * Returns the kind of key that all the recipients have: age or PGP. One message cannot use both formats.
- * @throws if the list is empty, or mixes age and PGP keys
+ * @throws if the list is empty, or mixes age and PGP keys, or post-quantum and other age keys
  */
 export function kindOf(recipients: readonly Recipient[]): Recipient['kind'] {
   const [kind, another] = new Set(recipients.map((one) => one.kind))
   if (kind === undefined) throw unusable('no recipient to encrypt for')
   if (another !== undefined) throw unusable('cannot encrypt one file for both age and PGP keys')
+  if (new Set(recipients.map(({ id }) => /^age1(?:tag)?pq1/.test(id))).size > 1)
+    throw unusable('cannot encrypt one file for both post-quantum (age1pq1…) and other age keys')
   return kind
 }
 

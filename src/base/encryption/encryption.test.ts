@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
-import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption'
+import { Encrypter, generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { generateKey } from 'openpgp'
 import { afterAll, describe, expect, it } from 'vitest'
 import { sensitive } from '../sensitive/index.ts'
@@ -23,14 +23,16 @@ function fileOf(content: string | Uint8Array): string {
   return file
 }
 
-async function age(passphrase = '') {
-  const key = await generateIdentity()
+async function age(passphrase = '', generate = generateX25519Identity) {
+  const key = await generate()
   const lock = new Encrypter()
   lock.setPassphrase(passphrase)
   lock.setScryptWorkFactor(2)
   const recipients = await readRecipients(fileOf(`\uFEFF# a comment\r\n${await identityToRecipient(key)}\r\n`))
   return { recipients, key, file: fileOf(passphrase === '' ? key : await lock.encrypt(key)) }
 }
+
+const postQuantum = (passphrase = '') => age(passphrase, generateHybridIdentity)
 
 async function pgp(passphrase = '') {
   const { privateKey: key, publicKey } = await generateKey({ userIDs: { name: 'holder' }, passphrase })
@@ -39,6 +41,7 @@ async function pgp(passphrase = '') {
 
 describe.each([
   ['age', age],
+  ['post-quantum age', postQuantum],
   ['PGP', pgp],
 ])('%s', (_, holder) => {
   it.each([true, false])('decrypts for each recipient and no one else (armor: %s)', async (armor) => {
@@ -72,7 +75,9 @@ describe.each([
   })
 })
 
-it('rejects a mix of age and PGP recipients, and an empty list', async () => {
-  for (const recipients of [[], [...(await age()).recipients, ...(await pgp()).recipients]])
+it('rejects a mix of kinds of key, and an empty list', async () => {
+  const { recipients: usual } = await age()
+  const mixes = [await pgp(), await postQuantum()].map((other) => [...usual, ...other.recipients])
+  for (const recipients of [[], ...mixes])
     await expect(encryptFor(recipients, PLAIN)).rejects.toMatchObject({ code: 'recipient-unusable' })
 })

@@ -23,7 +23,7 @@ export function generateValue({ length, alphabet }: Recipe, random: (bytes: numb
   }
   const limit = 256 - (256 % characters.length)
   let value = ''
-  for (let made = 0; made < length; ) {
+  for (let made = 0; made < length;) {
     for (const byte of random(length - made)) {
       if (byte >= limit) continue
       value += characters[byte % characters.length]

@@ -143,7 +143,7 @@ async function* bytesOf(
   progress?: ReadOptions['progress'],
 ): AsyncGenerator<Buffer> {
   const buffer = Buffer.allocUnsafe(CHUNK)
-  for (let at = offset; ; ) {
+  for (let at = offset; ;) {
     const { bytesRead } = await handle.read(buffer, 0, CHUNK, at)
     if (bytesRead === 0) return
     at += bytesRead

@@ -35,7 +35,7 @@ export async function readRaftSnapshot(archive: Buffer, name: string): Promise<R
   const damaged = (why: string) => new BackupError('backup-damaged', `the snapshot in ${name} ${why}`)
   const tar = await promisify(gunzip)(archive, { maxOutputLength: MAX_UNPACKED_SIZE, chunkSize: 2 ** 20 })
   const files = new Map<string, Buffer>()
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const head = parseHeader(tar.subarray(at, at + BLOCK))
     if (head === 'end') break
     if (head === undefined) throw damaged('is not a tar archive')

@@ -95,7 +95,7 @@ export function changeRecord(
     if (origin?.[key]) addToOrigin({ [key]: printable(origin[key]) })
   }
   for (const [names, addTo] of [[origin ?? {}, addToOrigin] as const, [{ fields }, add] as const])
-    for (let count = 1; count <= (names.fields?.length ?? 0) && addTo(listing(names, count)); ) count += 1
+    for (let count = 1; count <= (names.fields?.length ?? 0) && addTo(listing(names, count));) count += 1
   return { [keyOf(event)]: asciiJson(record) }
 }
 

@@ -95,7 +95,7 @@ export class Scanner {
   #blockComment(): void {
     const end = this.#source.indexOf('*/', this.#offset + 2)
     if (end === -1) throw malformed('unterminated comment: add */', this.#position())
-    for (let at = this.#source.indexOf('\n', this.#offset); at !== -1 && at < end; ) {
+    for (let at = this.#source.indexOf('\n', this.#offset); at !== -1 && at < end;) {
       this.#newLine(at + 1)
       at = this.#source.indexOf('\n', at + 1)
     }

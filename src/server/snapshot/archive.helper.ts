@@ -22,7 +22,7 @@ export async function* inPieces(bytes: Buffer, size = 1000): AsyncGenerator<Buff
 export function unpack(archive: Buffer): NamedFile[] {
   const bytes = gunzipSync(archive)
   const files: NamedFile[] = []
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const head = parseHeader(bytes.subarray(at, at + BLOCK))
     if (head === undefined) throw new Error(`no header at ${at}`)
     if (head === 'end') return files

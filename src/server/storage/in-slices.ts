@@ -64,7 +64,7 @@ export async function sortInSlices(keys: string[]): Promise<string[]> {
 
 async function merged(left: readonly string[], right: readonly string[]): Promise<string[]> {
   const out: string[] = []
-  for (let a = 0, b = 0; a < left.length || b < right.length; ) {
+  for (let a = 0, b = 0; a < left.length || b < right.length;) {
     const [one, other] = [left[a], right[b]]
     if (other === undefined || (one !== undefined && compareKeys(one, other) <= 0)) {
       out.push(one ?? '')

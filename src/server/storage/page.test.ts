@@ -53,7 +53,7 @@ describe('a scan', () => {
         const expected = [...new Set(keys)].sort(compareKeys)
         expect([...keysBelow(list)]).toEqual(expected)
         const seen: string[] = []
-        for (let page = await scanPage(inSlices(list), '', { after: '', limit }); page.length > 0; ) {
+        for (let page = await scanPage(inSlices(list), '', { after: '', limit }); page.length > 0;) {
           expect(page.length).toBeLessThanOrEqual(limit)
           seen.push(...page)
           page = await scanPage(inSlices(list), '', { after: page.at(-1) ?? '', limit })

@@ -84,7 +84,7 @@ function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] 
  */
 function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []
-  for (let before = -1; before !== kept.length; ) {
+  for (let before = -1; before !== kept.length;) {
     before = kept.length
     for (const [item, { name }] of toRemove) {
       const own = anchors.filter(({ host }) => host === item)

@@ -55,7 +55,7 @@ export function editDotenv(
     const file = needed.get(name)
     if (file !== undefined) keep(name, `${file} still uses this variable`)
   }
-  for (let before = -1; before !== kept.length; ) {
+  for (let before = -1; before !== kept.length;) {
     before = kept.length
     const mentioned = mentions(
       statements.filter(({ name }) => !paths.has(name)).map(({ valueStart, end }) => text.slice(valueStart, end)),

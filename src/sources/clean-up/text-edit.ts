@@ -66,7 +66,7 @@ export function hunksOf(file: TextFile, edits: readonly TextEdit[]): Hunk[] {
     }))
   const hunks: Hunk[] = []
   let drift = 0
-  for (let rest = pieces; rest.length > 0; ) {
+  for (let rest = pieces; rest.length > 0;) {
     const { taken, from, to, after } = gather(bytes, rest)
     const before = bytes.slice(from, to)
     const lineBefore = linesOf(bytes.slice(0, from)).length

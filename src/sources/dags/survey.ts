@@ -75,7 +75,7 @@ export function moduleFinder(
     const stem = module.slice(dots).replaceAll('.', '/')
     if (dots > 0) return byStem.get(posix.join(from, ...Array.from({ length: dots }, () => '..'), stem))
     if (renamed.has(stem)) return renamed.get(stem)
-    for (let end = from.length; end > 0; ) {
+    for (let end = from.length; end > 0;) {
       end = from.lastIndexOf('/', end - 1)
       const found = byStem.get(from.slice(0, end + 1) + stem)
       if (found !== undefined && found !== from) return found

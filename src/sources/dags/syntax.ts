@@ -59,7 +59,7 @@ export function part(node: Syntax | undefined, field: string): Syntax | undefine
 /** Returns the offset of the first syntax error, if any. */
 export function firstError(root: Node): number | undefined {
   if (!root.hasError) return undefined
-  for (let node = root; ; ) {
+  for (let node = root; ;) {
     const inner = node.isError ? undefined : node.children.find((child) => child.hasError)
     if (inner === undefined) return node.startIndex
     node = inner

@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { runPlenum } from '../../support/plenum.helper.ts'
@@ -25,7 +25,7 @@ projects: { cranes: { variables: { cranes_greeting: hello } } }\n`,
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'plenum-cron-job-'))
   declare()
-  writeFileSync(join(folder, 'backup.pub'), await identityToRecipient(await generateIdentity()))
+  writeFileSync(join(folder, 'backup.pub'), await identityToRecipient(await generateX25519Identity()))
 })
 afterEach(() => rmSync(folder, { recursive: true }))
 

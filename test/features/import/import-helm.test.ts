@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { BACKEND } from '../../../src/airflow/index.ts'
 import { startTestServer, type TestServer } from '../../../src/api/testing.ts'
@@ -149,7 +149,7 @@ it('decrypts a file only if it is specified and a key is available, and never re
   const sops = findProgram('sops')
   skip(sops === undefined, 'sops not on PATH')
   const { cwd, write, read, plenum } = makeHub('sops')
-  const key = await generateIdentity()
+  const key = await generateX25519Identity()
   const files = {
     'values.yaml': ['helm', VALUES + backend('sops')],
     'secret.json': ['helm', '{"apiVersion": "v1", "kind": "Secret", "stringData": {"AIRFLOW_VAR_J": "planted-json"}}'],

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { dirname, join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { describe, expect, it } from 'vitest'
 import { expectRefusal, newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
 import { previewIn } from '../../support/dry-run.helper.ts'
@@ -235,7 +235,11 @@ describe('a dry run', () => {
 describe('a missing store', () => {
   it('blocks a hub with `store` until a backup is restored', async () => {
     const place = await namedHub()
-    const [key, identity, backups] = [await generateIdentity(), join(place.home, 'key'), join(place.home, 'backups')]
+    const [key, identity, backups] = [
+      await generateX25519Identity(),
+      join(place.home, 'key'),
+      join(place.home, 'backups'),
+    ]
     fs.writeFileSync(identity, key, { mode: 0o600 })
     edit(place, 'environments:\n', 'environments:\n  staging: { vault: embedded }\n  unused: { vault: embedded }\n')
     await add(place, 'region', '-e', 'staging')

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
@@ -210,7 +210,7 @@ it('has no problems after `set`, after `run`, after `git clean`, or a month late
 })
 
 it('accepts an old backup, but not a lost one', async () => {
-  await run(`backup --to backups --recipient ${await identityToRecipient(await generateIdentity())}`)
+  await run(`backup --to backups --recipient ${await identityToRecipient(await generateX25519Identity())}`)
   write('later.cjs', 'const { now } = Date; Date.now = () => now() + 5 * 86_400_000')
   const env = { NODE_OPTIONS: `--require ${at('later.cjs')}` }
   expect(await run('status', { env })).toMatch(/no problems\n.*backups \(the last was 5 days ago\)/)

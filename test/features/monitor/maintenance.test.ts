@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { stringify } from 'yaml'
@@ -104,7 +104,7 @@ beforeAll(async () => {
   const keys = await (await api('sys/init', { secret_shares: 1, secret_threshold: 1 }, '')).json()
   ;[root, share] = [keys.root_token, keys.keys_base64[0]]
   await api('sys/unseal', { key: share })
-  recipient = await identityToRecipient(await generateIdentity())
+  recipient = await identityToRecipient(await generateX25519Identity())
   writeFileSync(at('hub/backup.pub'), `${recipient}\n`)
   writeFileSync(at('shares'), `${share}\n`, { mode: 0o600 })
   declare()
@@ -253,7 +253,7 @@ it('watches the entries and projects that a pipeline applies, which cannot write
 it('sends another backup key only after it was shown and confirmed', async () => {
   const invite = (...flags: string[]) => plenum('monitor', 'invite', '--host', 'one', ...flags)
   expect(await invite()).toMatchObject({ status: 0, stderr: expect.not.stringContaining('settings') })
-  writeFileSync(at('hub/backup.pub'), `${await identityToRecipient(await generateIdentity())}\n`)
+  writeFileSync(at('hub/backup.pub'), `${await identityToRecipient(await generateX25519Identity())}\n`)
   expect(await section('maintenance')).toContain("differs from this checkout's")
   await plenum('apply', '--yes')
   expect(await section('maintenance')).toContain('has an outdated plenum.yaml')

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { parseDocument } from 'yaml'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { showAccess } from '../../../src/features/access/show.ts'
@@ -201,7 +201,7 @@ it("records an administrator's exposure although the operator has revoked the us
 })
 
 it('counts a rekey only if a holder has left, and then looks for their key in the backups', async () => {
-  const [kept, gone] = await Promise.all([1, 2].map(async () => identityToRecipient(await generateIdentity())))
+  const [kept, gone] = await Promise.all([1, 2].map(async () => identityToRecipient(await generateX25519Identity())))
   const rekey = (...holder: string[]) =>
     post(`${hub.name}/data/plenum/${hub.name}/key-set`, {
       data: { version: 1, replacedAt: Date.now(), threshold: 1, shares: [{ holder, share: '', file: '' }] },

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { callsIn, LOST_MACHINE, PAGE as page } from '../../support/emergency-page.helper.ts'
 import { newPlace, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
@@ -112,7 +112,7 @@ it('moves the values of a lost machine to a store that its keys and credentials 
   }
   onTestFinished(() => plenum(own, ['down', '-e', 'fresh']))
   addBroker(own)
-  const key = await generateIdentity()
+  const key = await generateX25519Identity()
   writeFileSync(join(own.hub, 'backup.key'), key, { mode: 0o600 })
   await run('up --port 0 --detach')
   await run(`backup --to backups --recipient ${await identityToRecipient(key)}`)

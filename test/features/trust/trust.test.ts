@@ -16,7 +16,7 @@ import { createServer as createHttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { dirname, join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import * as COMMANDS from '../../../src/cli/commands.ts'
 import type { CommandSpec } from '../../../src/terminal/command.ts'
@@ -186,7 +186,7 @@ describe('a Vault in plenum.yaml', () => {
   })
 
   it('receives nothing from a dry run of backup restore with a valid backup', async () => {
-    const identity = await generateIdentity()
+    const identity = await generateX25519Identity()
     const place = clone({ 'plenum.yaml': hubWith('embedded'), 'key.txt': identity })
     const recipient = `--recipient ${await identityToRecipient(identity)}`
     for (const line of ['up --detach --yes --port 0', `backup --to backups ${recipient}`, 'down'])

@@ -86,7 +86,7 @@ export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held:
   const held: HeldValue[] = []
   // A value that stays holds back every other one with the same secret, such as a URL. Lasting reasons come first.
   for (const start of [reasons.filter(({ couldMove }) => !couldMove), reasons])
-    for (let known = start; known.length > 0; ) {
+    for (let known = start; known.length > 0;) {
       const found = moves.flatMap(({ name, value }) => {
         const parts = [value.reveal(), ...variableParts(name, value.reveal(), secrets)]
         const keepers = known.filter((one) => holds(one.name, one.value.reveal(), parts))

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TLSSocket } from 'node:tls'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeEach, expect, it, vi } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { planClusterFiles, writeClusterFiles } from '../configure.ts'
@@ -46,7 +46,7 @@ const how = {
   observer: silent,
   signal: new AbortController().signal,
   waitMs: 0,
-  holders: [await identityToRecipient(await generateIdentity())],
+  holders: [await identityToRecipient(await generateX25519Identity())],
   handOut: () => undefined,
   identities: { files: [] },
   shares: async () => [sensitive('share')],

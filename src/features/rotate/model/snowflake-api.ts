@@ -79,7 +79,7 @@ export async function runStatement(
   const url = `${login.origin}/api/v2/statements`
   const body = JSON.stringify({ statement, role: login.role, timeout: TIMEOUT_MS / 1000 })
   let answer = await send(url, { ...request, method: 'POST', body })
-  for (const { statementHandle = '' } = answer; answer.status === 202; ) {
+  for (const { statementHandle = '' } = answer; answer.status === 202;) {
     await sleep(500)
     answer = await send(`${url}/${encodeURIComponent(statementHandle)}`, request)
   }

@@ -31,7 +31,7 @@ export function instructionsOf(text: string): DockerLines {
     untabbed: { lines: stripped, ends: endsIn(stripped) },
   }
   const instructions: Instruction[] = []
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const start = at
     const { joined, next } = joinedFrom(lines, start, escape)
     at = next

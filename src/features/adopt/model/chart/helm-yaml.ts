@@ -23,7 +23,7 @@ export function readValues(name: string, text: string): Mapping {
 /** @throws {NotEditable} */
 export function rewriteValues(name: string, original: string, wanted: Mapping): string {
   const seen = new Set<string>()
-  for (let text = original; !seen.has(text); ) {
+  for (let text = original; !seen.has(text);) {
     seen.add(text)
     const { document, plain } = parsed(name, text, text === original ? UNREADABLE : LAYOUT)
     if (isSameJson(plain, wanted)) return text
