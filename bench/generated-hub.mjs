@@ -35,7 +35,7 @@ export function generatedHub(
   })
   writeFileSync(
     join(folder, 'plenum.yaml'),
-    `version: 1\nhub: bench\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: ${environment}\nprojects:\n${declarations.join('\n')}\n`,
+    `version: 1\nhub: bench\nairflow: { version: "3.3", provider: "4.8", backend: plenum }\nenvironments:\n  dev: ${environment}\nprojects:\n${declarations.join('\n')}\n`,
   )
   const { PATH, DOCKER_HOST, DOCKER_CONFIG = join(homedir(), '.docker') } = process.env
   const env = {

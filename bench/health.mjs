@@ -30,7 +30,7 @@ export async function health({ quick, print, note }) {
     return note(`health: skipped, because it needs a Docker engine with the image ${IMAGE}`)
   const hub = generatedHub({}, ENTRIES, { projectCount: 5, environment: '{ vault: service }' })
   const file = join(hub.folder, 'plenum.yaml')
-  writeFileSync(file, readFileSync(file, 'utf8').replace('airflow: {', '$& backend: plenum, compose: true,'))
+  writeFileSync(file, readFileSync(file, 'utf8').replace('airflow: {', '$& compose: true,'))
   const name = basename(dirname(hub.folder)).toLowerCase()
   writeFileSync(
     join(hub.folder, 'compose.yaml'),
