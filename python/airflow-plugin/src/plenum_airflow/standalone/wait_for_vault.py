@@ -132,6 +132,9 @@ def kwargs_for_airflow(path: str, order: dict[str, str]) -> str:
 
 
 def main(order: dict[str, str]) -> None:
+    # A compose file that `plenum upgrade` has not rewritten yet runs this as a service, whose output Docker logs.
+    if sys.argv[1] == "--check":
+        return
     path = sys.argv[-1]
     if os.environ.get("PLENUM_NO_WAIT") == "1" or (os.environ.get("PLENUM_HAS_BACKEND") and os.path.isfile(path)):
         sys.stdout.write(read(path))
