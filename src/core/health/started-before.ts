@@ -8,7 +8,7 @@ import { abridged } from '../../base/text/plural.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 import type { InspectedContainer } from '../docker/inspect.ts'
 import type { Entry } from '../entries/entry.ts'
-import { traceOfWrite } from '../entries/writers.ts'
+import { firstWrite, traceOfWrite } from '../entries/writers.ts'
 import { mayHaveChanged } from '../../hub/formats/change-records.ts'
 import { MOUNTED } from '../runtime/credential-files.ts'
 import { isReadable } from '../runtime/role-files.ts'
@@ -58,8 +58,11 @@ function changesOf({ declared, stored }: Entry): { readonly name: string; readon
   const listed = declared?.envVars?.filter(isForAirflow) ?? []
   if (stored === undefined || listed.length === 0) return []
   return stored.versions.flatMap((one) => {
-    const { record } = traceOfWrite(stored, one)
+    const own = { at: one.createdAt, trace: traceOfWrite(stored, one) }
+    // `upgrade` copies a store, which changes no value.
+    const { at, trace } = own.trace.record?.via === 'upgrade' ? firstWrite(stored, one) : own
+    const { record } = trace
     if (one.version === 1 && record?.via === 'up') return []
-    return listed.flatMap(({ name, field }) => (mayHaveChanged(record, field) ? { name, at: one.createdAt } : []))
+    return listed.flatMap(({ name, field }) => (mayHaveChanged(record, field) ? { name, at } : []))
   })
 }
