@@ -28,7 +28,7 @@ export const moveOwnStore: Migration = async (context) => {
     changes: [old === undefined ? 'stop using the old store, which has no values' : announceMove(old, context)],
     async run() {
       await moveStore(hub, 'service', context)
-      return [`Run ${plenum('up', hub.environment)}, and then \`docker compose up -d\`.`]
+      return [`Run ${plenum('up', hub.environment)}, and then \`docker compose up -d --remove-orphans\`.`]
     },
   }
 }
@@ -36,7 +36,7 @@ export const moveOwnStore: Migration = async (context) => {
 /** Warns of what does not move, and returns the line for the plan. */
 export function announceMove({ entries, where, warnings }: OldStore, { observer }: OperationOptions): string {
   for (const text of warnings) warn(observer, text)
-  return `copy ${plural(entries.length, 'entry', 'entries')} with all versions from ${where} to the Vault service, then stop the old server and keep its store`
+  return `copy ${plural(entries.length, 'entry', 'entries')} with all versions from ${where} to the Vault service, then stop the old server and keep its store. A running Airflow gets no secrets until the next steps are done`
 }
 
 /** Reads the old store again, because it may have changed since the plan. @throws {CommandError | VaultError} */
