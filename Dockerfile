@@ -1,4 +1,4 @@
-# Plenum for CronJobs, the agent, sync, the monitor and the web UI. See docs/reference/kubernetes.md#the-container-image.
+# Plenum for CronJobs, the agent, the monitor and the web UI. See docs/reference/kubernetes.md#the-container-image.
 FROM node:26.15.1-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./

@@ -32,7 +32,7 @@ class SlowFirst extends BaseSequencer {
 
 /**
  * The integration suites that ask any server. Left out: `framing-fuzz`, which asks for what Plenum's own
- * server alone logs; `sync-gone`, `sync-kill` and `sync-outages`, for most of their minutes are spent with databases.
+ * server alone logs.
  * A case that another server cannot pass skips itself there and says why.
  */
 const ALSO_ON_VAULT = [
@@ -80,9 +80,6 @@ const ALSO_ON_VAULT = [
   'timer',
   'security-requests',
   'security-tokens',
-  'sync',
-  'sync-calls',
-  'sync-teams',
   'sys-access',
   'sys-mounts',
   'team-trust',

@@ -21,7 +21,6 @@ import { project } from './project.mjs'
 import { promoting } from './promote.mjs'
 import { revoking } from './revoke.mjs'
 import { importing } from './import.mjs'
-import { syncing } from './sync.mjs'
 import { service } from './service.mjs'
 import { serving } from './serving.mjs'
 import { testing } from './testing.mjs'
@@ -36,7 +35,6 @@ const PARTS = {
   project,
   import: importing,
   'env-vars': envVars,
-  sync: syncing,
   promote: promoting,
   revoke: revoking,
   backup,
@@ -55,7 +53,7 @@ const unknown = wanted.find((name) => !Object.hasOwn(PARTS, name))
 if (unknown !== undefined) throw new Error(`Unknown part: ${unknown}. Valid parts: ${Object.keys(PARTS).join(', ')}`)
 const tools = {
   quick: args.includes('--quick'),
-  /** `--objects=2000` sets the number of connections, and of variables, for the import and sync benchmarks. */
+  /** `--objects=2000` sets the number of connections, and of variables, for the import benchmark. */
   objects: Number(args.find((arg) => arg.startsWith('--objects='))?.slice('--objects='.length)) || undefined,
   note: (text) => process.stderr.write(`${text}\n`),
   print: (text) => process.stdout.write(`${text}\n`),

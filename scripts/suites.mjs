@@ -73,7 +73,6 @@ export const MAIN_PATHS = {
   rotate: ['rotate/stages'],
   server: ['server/audit-server', 'server/built-in-server'],
   services: ['services/services'],
-  sync: ['sync/sync-once'],
   test: ['test/test-as-person'],
   trust: ['trust/trust'],
   ui: ['ui/ui-local'],

@@ -150,7 +150,7 @@ const TABLE = parseTable({
   'features/init/cli': 'features/adopt features/adopt/cli',
   'features/lifecycle': 'features/publish features/services features/uses',
   'features/lifecycle/cli': 'features/adopt features/entries/cli features/rotate',
-  'features/monitor': 'features/access features/cluster features/sync features/uses',
+  'features/monitor': 'features/access features/cluster features/uses',
   'features/monitor/cli': 'features/adopt features/cluster/cli',
   'features/monitor/model': 'core/audit-log core/health core/verify hub node:crypto yaml zod',
   'features/promote': 'features/publish',
@@ -161,8 +161,6 @@ const TABLE = parseTable({
     'airflow airflow/db base/system core/audit-log core/rotation hub node:crypto node:timers/promises zod',
   'features/server/cli': 'features/cluster testing',
   'features/services/cli': 'features/lifecycle/cli',
-  'features/sync': 'features/import',
-  'features/sync/model': 'airflow airflow/db core/store hub sources/read sources/read/airflow-db vault node:crypto',
   'features/test/model': 'airflow airflow/db airflow/detect core/probe core/verify core/workloads hub',
   'features/ui': 'features/adopt features/entries features/monitor features/publish features/test',
   'features/ui/cli': 'features/lifecycle/cli',
@@ -353,7 +351,7 @@ describe('the import rules', () => {
     ['features/rotate/x.ts', '../revoke/index.ts'],
     ['features/revoke/x.ts', '../rotate/rotate.ts'],
     ['features/rotate/model/x.ts', '../rotate.ts'],
-    ['core/runtime/x.ts', '../../features/sync/index.ts'],
+    ['core/runtime/x.ts', '../../features/import/index.ts'],
   ])('do not let %s import %s', (from, specifier) => {
     expect(isAllowed(importOf(from, specifier))).toBe(false)
   })

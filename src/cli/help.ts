@@ -17,7 +17,7 @@ export const HELP_GROUPS: readonly HelpGroup[] = [
     commands: ['list', 'show', 'set', 'remove', 'why', 'ui', 'plan', 'apply', 'up', 'down'],
   },
   { heading: 'Entries', commands: ['edit', 'rename', 'history', 'restore', 'declare', 'uses'], collapsed: true },
-  { heading: 'Move data', commands: ['import', 'export', 'sync', 'promote', 'compare'], collapsed: true },
+  { heading: 'Move data', commands: ['import', 'export', 'promote', 'compare'], collapsed: true },
   { heading: 'Integrate', commands: ['airflow', 'verify', 'exec', 'env', 'ci', 'completion'], collapsed: true },
   { heading: 'Access', commands: ['whoami', 'logout', 'people', 'access', 'credentials', 'trust'], collapsed: true },
   {

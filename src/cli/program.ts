@@ -166,7 +166,7 @@ function addGlobalOptions(command: Command): void {
 }
 
 interface ParsedCommand {
-  /** The full name of the command, such as `plenum sync status`. */
+  /** The full name of the command, such as `plenum cluster status`. */
   readonly words: string
   readonly options: GlobalOptions
   readonly args: object

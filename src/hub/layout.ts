@@ -98,7 +98,7 @@ export function optionKey(hub: Layout, secret: string): string {
 }
 
 /**
- * Returns the folder for Plenum's internal data, such as the key of `plenum sync` and the undo records of `plenum
+ * Returns the folder for Plenum's internal data, such as the key of the writer's digests and the undo records of `plenum
  * import finish`.
  */
 export function ownFolder(hub: Pick<Hub, 'name'>): string {

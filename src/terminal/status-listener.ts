@@ -1,5 +1,5 @@
 /**
- * Serves `GET /healthz` and `GET /metrics` for `plenum sync` and `plenum monitor`. All other paths and methods are
+ * Serves `GET /healthz` and `GET /metrics` for `plenum monitor`. All other paths and methods are
  * rejected, and request bodies are ignored.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'

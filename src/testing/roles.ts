@@ -1,5 +1,5 @@
 /**
- * Lets a test act as one of the hub's roles, such as `airflow`, `project-trading`, `ci`, `sync` or `operator`. For each
+ * Lets a test act as one of the hub's roles, such as `airflow`, `project-trading`, `ci` or `operator`. For each
  * role, the test can get credentials, a Vault client, or environment variables to pass to a program.
  *
  * Credentials are issued on first use. These setup requests bypass `failNext` and do not appear in `auditEntries`.

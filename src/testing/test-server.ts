@@ -53,7 +53,7 @@ export interface TestServer {
   readonly core: Core
   readonly clock: TestClock
   /**
-   * Returns the credentials of one of the hub's roles, such as `airflow`, `project-trading`, `ci`, `sync` or
+   * Returns the credentials of one of the hub's roles, such as `airflow`, `project-trading`, `ci` or
    * `operator`. Repeated calls return the same credentials.
    * @throws {TestServerError} 'testing-role' for an unknown role
    */

@@ -354,9 +354,8 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
 /**
  * Returns the custom metadata to write with a new version, or undefined to leave the metadata unchanged.
  *
- * `WRITTEN_VERSION` is updated only for entries that are checked for drift. On any other entry, `plenum sync` takes
- * this key to mean "Airflow's database already has this version". If the key were updated, the sync would mistake the
- * database's old value for a new edit, and copy it over the value in Vault.
+ * `WRITTEN_VERSION` is updated only for entries that are checked for drift. On any other entry, an import takes
+ * this key to mean "nobody has edited this version", and would copy an old value over it.
  */
 function marksAfter({ env, entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry

@@ -82,12 +82,6 @@ export interface AirflowDatabase {
    */
   readRows(onRows: (rows: readonly RawRow[]) => void, signal?: AbortSignal): Promise<void>
   /**
-   * Calls `onNotify` when the tables change. Only PostgreSQL supports this (see `NOTIFY_SQL`). `onNotify` is also
-   * called when the notification channel disconnects, because a change may have been missed. The next call to
-   * `readRows` reconnects the channel.
-   */
-  listen?(onNotify: () => void): Promise<void>
-  /**
    * Applies all changes atomically.
    * @throws {AirflowDatabaseError} 'finish-row-changed' if a row no longer matches `before`, in which case nothing was
    * changed.

@@ -54,7 +54,6 @@ export interface Engine {
    * @throws {AirflowDatabaseError} 'finish-row-changed'
    */
   change(changes: readonly RowChange[], shape: Shape): Promise<void>
-  listen?(onNotify: () => void): Promise<void>
   close(): Promise<void>
 }
 

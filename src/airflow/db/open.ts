@@ -3,7 +3,7 @@
  * share, and `engine.ts` defines the engine-specific interface.
  *
  * The table columns are detected once and then reused. They are detected again after any failure, because Airflow's
- * database may be migrated while `plenum sync` is running.
+ * database may have been migrated meanwhile.
  */
 import { AirflowDatabaseError } from './errors.ts'
 import { rawRow } from './cells.ts'
@@ -43,7 +43,7 @@ export async function openAirflowDatabase(options: DatabaseOptions): Promise<Air
     await engine.close()
     throw error
   }
-  return engine.listen === undefined ? database : Object.assign(database, { listen: engine.listen.bind(engine) })
+  return database
 }
 
 function engineOf({ target, access, timeoutMs = TIMEOUT_MS, dial }: DatabaseOptions): Engine {

@@ -15,7 +15,6 @@ import { type Endpoint, nameOf, type ServerDsn } from './dsn.ts'
 import { readTlsFiles, type TlsMode } from './dsn-tls.ts'
 import type { DatabaseReader, ScramSalt, ServerEngine, Session, SqlRow, SqlValue } from './engine.ts'
 import { type Attempt, codeOf, failed, failureOf, withDatabaseTimeout } from './failures.ts'
-import { NOTIFY_CHANNEL } from './notify.ts'
 import { postgresCatalogue, postgresIdentity } from './postgres-catalogue.ts'
 import { POSTGRES, POSTGRES_BYTES } from './sql.ts'
 import type { Shape } from './tables.ts'
@@ -29,8 +28,6 @@ export class PostgresEngine implements ServerEngine {
   readonly #timeoutMs: number
   readonly #dial: Dial | undefined
   #client: Client | undefined
-  #listener: Client | undefined
-  #onNotify: (() => void) | undefined
   #scramSalt: ScramSalt | undefined
   #usedPassword = false
 
@@ -42,7 +39,6 @@ export class PostgresEngine implements ServerEngine {
   }
 
   async read<T>(work: (reader: DatabaseReader) => Promise<T>): Promise<T> {
-    if (this.#onNotify !== undefined && this.#listener === undefined) await this.#openListener(this.#onNotify)
     return this.#inTransaction(READ_ONLY, async (session) => work(await this.#reader(session)))
   }
 
@@ -54,17 +50,10 @@ export class PostgresEngine implements ServerEngine {
     return this.write(async (session) => changeRowsIn(await this.#reader(session), changes, shape))
   }
 
-  async listen(onNotify: () => void): Promise<void> {
-    this.#onNotify = onNotify
-    await this.#openListener(onNotify)
-  }
-
   async close(): Promise<void> {
-    this.#onNotify = undefined
-    const clients = [this.#client, this.#listener]
+    const client = this.#client
     this.#client = undefined
-    this.#listener = undefined
-    await Promise.all(clients.map(async (client) => client?.end()))
+    await client?.end()
   }
 
   async #reader(session: Session): Promise<DatabaseReader> {
@@ -80,9 +69,7 @@ export class PostgresEngine implements ServerEngine {
   }
 
   async #inTransaction<T>(begin: string, work: (session: Session) => Promise<T>): Promise<T> {
-    this.#client ??= await this.#connect((lost) => {
-      if (this.#client === lost) this.#client = undefined
-    })
+    this.#client ??= await this.#connect()
     const client = this.#client
     const session = this.#session(client)
     try {
@@ -115,23 +102,12 @@ export class PostgresEngine implements ServerEngine {
     }
   }
 
-  async #openListener(onNotify: () => void): Promise<void> {
-    const client = await this.#connect((lost) => {
-      if (this.#listener !== lost) return
-      this.#listener = undefined
-      onNotify()
-    })
-    client.on('notification', () => onNotify())
-    this.#listener = client
-    await this.#session(client).query(`LISTEN ${NOTIFY_CHANNEL}`)
-  }
-
   /** Connects to the first endpoint that accepts the login. If all fail, throws the last error. */
-  async #connect(onLost: (client: Client) => void): Promise<Client> {
+  async #connect(): Promise<Client> {
     let last: unknown
     for (const endpoint of this.#dsn.endpoints) {
       try {
-        return await this.#connectTo(endpoint, onLost)
+        return await this.#connectTo(endpoint)
       } catch (error) {
         last = error
       }
@@ -139,19 +115,19 @@ export class PostgresEngine implements ServerEngine {
     throw last
   }
 
-  async #connectTo(endpoint: Endpoint, onLost: (client: Client) => void): Promise<Client> {
+  async #connectTo(endpoint: Endpoint): Promise<Client> {
     const { mode } = this.#dsn.tls
     const isPlain = mode === 'disable' || endpoint.kind === 'socket'
     try {
-      return await this.#tryConnect(endpoint, isPlain ? 'disable' : mode, onLost)
+      return await this.#tryConnect(endpoint, isPlain ? 'disable' : mode)
     } catch (error) {
       if (!(error instanceof NoTlsError)) throw error
       if (mode !== 'prefer') throw failed('no-tls', this.#attempt)
-      return this.#tryConnect(endpoint, 'disable', onLost)
+      return this.#tryConnect(endpoint, 'disable')
     }
   }
 
-  async #tryConnect(endpoint: Endpoint, mode: TlsMode, onLost: (client: Client) => void): Promise<Client> {
+  async #tryConnect(endpoint: Endpoint, mode: TlsMode): Promise<Client> {
     const { user, password, database, options } = this.#dsn
     const { Client } = (await import('pg')).default
     const dial = this.#dial
@@ -170,9 +146,11 @@ export class PostgresEngine implements ServerEngine {
       connectionTimeoutMillis: this.#timeoutMs + 100,
       ssl: this.#tlsOptions(mode, endpoint.path),
     })
+    const forget = (): void => {
+      if (this.#client === client) this.#client = undefined
+    }
     // Without an error listener, a lost connection would crash the process.
-    client.on('error', () => onLost(client))
-    client.on('end', () => onLost(client))
+    client.on('error', forget).on('end', forget)
     for (const request of PASSWORD_REQUESTS) client.connection.on(request, () => (this.#usedPassword = true))
     client.connection.on('authenticationSASLContinue', ({ data }: { data: string }) => {
       const [, salt, iterations] = /,s=([A-Za-z\d+/=]+),i=(\d+)/.exec(data) ?? []

@@ -29,7 +29,6 @@ import { SERVICES } from './services.ts'
 import { REVOKING } from './revoke.ts'
 import { STORE } from './store.ts'
 import { HOSTS } from './hosts.ts'
-import { SYNCING } from './sync.ts'
 import { TESTING } from './testing.ts'
 import { VAULT } from './vault.ts'
 
@@ -94,7 +93,6 @@ export const GROUPS: readonly Group[] = [
   group("Importing: Airflow's database", DATABASE),
   group('Importing: deployment files', FILES),
   group('Importing: another Vault', OTHER_VAULT),
-  group('Sync', SYNCING),
   group('Clean-up and undo', CLEANING),
   group('Doctor: settings and containers', DOCTOR),
 ]
@@ -130,7 +128,6 @@ export type FindingCode =
   | keyof typeof DATABASE
   | keyof typeof FILES
   | keyof typeof OTHER_VAULT
-  | keyof typeof SYNCING
   | keyof typeof CLEANING
   | keyof typeof DOCTOR
 

@@ -38,7 +38,7 @@ export const COMMAND = {
   },
   'teams-whole-hub-first': {
     happened:
-      'the team isolation settings in `plenum.yaml` have not been applied to Vault yet. Apply them before you run `plenum import`, `plenum sync` or any command with `--project`. Nothing was changed',
+      'the team isolation settings in `plenum.yaml` have not been applied to Vault yet. Apply them before you run `plenum import` or any command with `--project`. Nothing was changed',
     fix: 'ask someone with the `operator` role to run `plenum apply` without `--project`',
   },
   'environment-unknown': {

@@ -1,4 +1,4 @@
-/** Error codes for reading and changing Airflow's database during an import or sync. */
+/** Error codes for reading and changing Airflow's database during an import. */
 export const DATABASE = {
   'import-dsn': {
     happened: 'the database URL is invalid, so Airflow would not be able to use it',

@@ -22,7 +22,7 @@ export const HUB = {
   'hub-airflow-writes': {
     happened:
       "an environment has `airflow_writes`, but the hub uses team isolation, or is not a compose project with Plenum's backend and AppRole logins",
-    fix: 'remove the setting, and use [`plenum sync`](../guides/airflow-ui.md) instead',
+    fix: "remove the setting, and copy the rows of Airflow's database with `plenum import airflow-db`",
   },
   'hub-airflow-location': {
     happened: '`airflow_location` does not describe exactly one place',

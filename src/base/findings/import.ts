@@ -15,7 +15,7 @@ export const IMPORTING = {
   },
   'import-team-opened': {
     happened:
-      "warning: some entries are restricted to one team in Airflow (`[core] multi_team`), but every team's tasks can read them in Vault. `plenum sync` also reports this warning",
+      "warning: some entries are restricted to one team in Airflow (`[core] multi_team`), but every team's tasks can read them in Vault",
     fix: 'pass `--open-teams` to confirm that this is intended, or skip the entries with `--except`',
   },
   'import-too-large': {

@@ -152,7 +152,7 @@ export class EntryReader {
       managed,
       changedAt: read.updatedAt,
       liveSince: isGone || deleted ? undefined : newest?.createdAt,
-      // Report the expiry of imported and synced entries. Airflow reads them even though they are undeclared.
+      // Report the expiry of entries that came from Airflow. Airflow reads them even though they are undeclared.
       expiresAt: secret?.kind === 'found' && isImportedOrSynced(metadata) ? secret.expiresAt : undefined,
       digest,
       belongs,

@@ -77,13 +77,10 @@ export function timerRoles({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): Ti
   ]
 }
 
-/**
- * Returns the backup role. Its secret ID never expires, so backups keep working without the scheduled `renew` job. The
- * sync role works the same way.
- */
+/** Returns the backup role. Its secret ID never expires, so backups keep working without the scheduled `renew` job. */
 export function backupTimerRole(hub: Hub): TimerRole {
   const name = backupRole(hub)
-  return { name, short: TIMER.backup, settings: { ...roleSettings('sync', [name]) }, policy: backupPolicy(hub) }
+  return { name, short: TIMER.backup, settings: { ...roleSettings('timer', [name]) }, policy: backupPolicy(hub) }
 }
 
 /**
@@ -195,7 +192,7 @@ export function rotateRole(hub: Hub): TimerRole {
     ...writerRecordRules(hub),
   ]
   const policy = policyText([`Rotates the entries of the hub ${hub.name}.`], rules)
-  return { name, short: TIMER.rotate, settings: { ...roleSettings('sync', [name]) }, policy }
+  return { name, short: TIMER.rotate, settings: { ...roleSettings('timer', [name]) }, policy }
 }
 
 /**

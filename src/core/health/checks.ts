@@ -66,7 +66,6 @@ export type CheckName =
   | 'maintenance'
   | 'disks'
   | 'review'
-  | 'sync'
   | 'audit'
 
 interface Check {
@@ -153,7 +152,6 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     appliesTo: ({ target }) => target.maintenance?.skip.includes('disks') === false,
   },
   review: { title: 'access reviews', command: 'monitor --once' },
-  sync: { title: 'sync', command: 'sync status' },
   audit: { title: 'audit logs', command: 'monitor --once' },
 }
 

@@ -39,8 +39,6 @@ export const METRICS = {
   plenum_access_review_left_seconds: 'Time until an access review is due',
   plenum_maintenance_problems: 'Failed jobs, a missing heartbeat or an outdated plenum.yaml',
   plenum_disks_low: 'Folders of data, audit logs or backups whose disk is nearly full',
-  plenum_sync_age_seconds: 'Sync lag',
-  plenum_sync_problems: 'Sync conflicts and failures',
 } as const
 
 export type MetricName = keyof typeof METRICS

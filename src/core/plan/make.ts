@@ -4,7 +4,7 @@
  *
  * The plan deletes undeclared entries, policies and roles that Plenum manages for this hub. Unmanaged ones are only
  * listed. Two kinds of undeclared entry are always kept: those that a declared entry copies a value from, and those
- * that an import or sync created. Mounts and auth methods are never deleted, because other applications may use them.
+ * that an import or a save in Airflow created. Mounts and auth methods are never deleted, because other applications may use them.
  */
 import { isImportedOrSynced, restoreHint, parseRoleLocation } from '../../hub/index.ts'
 import { isUiSource } from '../../hub/formats/marks.ts'
@@ -183,7 +183,7 @@ function undeclared(
 }
 
 /**
- * Checks whether Plenum may delete this undeclared resource. An entry created by an import or sync is kept, because
+ * Checks whether Plenum may delete this undeclared resource. An entry that was imported or saved in Airflow is kept, because
  * Vault may have the only copy.
  */
 function isRemovable(one: ActualEntry | ActualSettings): boolean {

@@ -110,7 +110,7 @@ export interface ActualEntry {
    */
   readonly digest?: Fingerprint | undefined
   /**
-   * Where an undeclared entry should be stored, based on the project that an import or sync assigned to it. `nowhere`
+   * Where an undeclared entry should be stored, based on the project that an import or a save in Airflow assigned to it. `nowhere`
    * means that the entry has no project, so it will not be moved to a team's folder.
    */
   readonly belongs?: EntryPaths | 'nowhere' | undefined
@@ -371,7 +371,7 @@ export interface Plan {
   readonly blocked: readonly Blocked[]
   /**
    * Undeclared resources that the plan keeps: resources that Plenum did not create for this hub, entries that an import
-   * or sync created, and roles that clients still log in with.
+   * or a save in Airflow created, and roles that clients still log in with.
    */
   readonly unmanaged: readonly Address[]
   /** The entries in `unmanaged` that were created in the web UI. Default: none. */

@@ -33,12 +33,12 @@ const listedCopy = (): Advice => ({
 })
 
 /** `--remove-rows` would also delete the rows that users edit. */
-const deleteInAirflow = (): string => `delete these rows in Airflow's UI, unless ${plenum('sync')} needs them`
+const DELETE_IN_AIRFLOW = "delete these rows in Airflow's UI"
 
 /** A row has no date, so nothing shows which side is newer. */
 const hiddenRow = (): Advice => ({
   message: "Airflow's database has rows that differ from Vault, and tasks get Vault's values",
-  hint: `if the row is right, enter its values with ${plenum('edit ID')} (${plenum('sync')} copies only rows that changed in Airflow). If Vault is right and you do not use sync, remove only the row: \`airflow connections delete ID\` or \`airflow variables delete ID\``,
+  hint: `if the row is right, enter its values with ${plenum('edit ID')}. If Vault is right, remove only the row: \`airflow connections delete ID\` or \`airflow variables delete ID\``,
 })
 
 export function adviceChecks(deployment: Deployment, answers: readonly WorkloadAnswer[]): CheckResult[] {
@@ -74,7 +74,7 @@ function adviceFor(
       continue
     }
     const { message, hint } = fallbacks()[fallback]
-    const fix = fallback === 'database' && target.airflowWrites === true && !showsVault ? deleteInAirflow() : hint
+    const fix = fallback === 'database' && target.airflowWrites === true && !showsVault ? DELETE_IN_AIRFLOW : hint
     warn('airflow-fallback', { message: `${message}, which tasks get ${when}`, hint: fix, subject })
   }
   for (const subject of new Set(answer.teamRows))

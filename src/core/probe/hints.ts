@@ -45,8 +45,8 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     adoptHint(),
   ],
   removeRows: [
-    `remove them with ${plenum('import finish airflow-db')} (under Compose, ${plenum('adopt --remove-rows')}) or in Airflow, unless ${plenum('sync')} needs them`,
-    `${removeOld()}, or remove them in Airflow, unless ${plenum('sync')} needs them`,
+    `remove them with ${plenum('import finish airflow-db')} (under Compose, ${plenum('adopt --remove-rows')}) or in Airflow`,
+    `${removeOld()}, or remove them in Airflow`,
   ],
   removeVariables: [
     "remove them from Airflow's environment, and restart or recreate Airflow",

@@ -125,7 +125,7 @@ function newRoles(hub: Hub, { roles }: HubAccess, { changes }: Plan): AccessChan
 
 /** Finds the policies that are exactly what Plenum writes for the earlier projects. Any other text is drift. */
 function projectLists({ roles, policies }: HubAccess, { changes }: Plan, actual: readonly Actual[]): AccessChange[] {
-  const names = roles.flatMap(({ name, purpose }) => (['ci', 'sync', 'operator'].includes(purpose.kind) ? name : []))
+  const names = roles.flatMap(({ name, purpose }) => (['ci', 'operator'].includes(purpose.kind) ? name : []))
   return changes.flatMap((change) => {
     const name = idOf(change.address)
     const isIntact =

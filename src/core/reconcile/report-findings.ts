@@ -1,5 +1,5 @@
 /**
- * Converts the problems in a plan, a verification or an error to `Finding`s. Import and sync use the same format, so a
+ * Converts the problems in a plan, a verification or an error to `Finding`s. Import uses the same format, so a
  * program can display all problems in the same way. A finding about an entry points to the entry's declaration.
  */
 import type { Finding, FindingCode } from '../../base/findings/index.ts'

@@ -6,7 +6,7 @@
  *   RevokedValues  keyed digests of revoked secrets, which remain after the versions are gone
  *   pending-set    marks fields changed by `plenum set` until the change reaches other checkouts
  *
- * The plan, `promote` and `sync` treat these findings as drift or as a conflict. `core/store` refuses a revoked value
+ * The plan and `promote` treat these findings as drift or as a conflict. `core/store` refuses a revoked value
  * through `write-check.ts`.
  */
 export { PENDING_SET } from '../../hub/formats/marks.ts'

@@ -3,7 +3,7 @@
  *
  *   as             1                2                3                4
  *   operator       VAULT_TOKEN      saved session    `auth`
- *   sync, backup   VAULT_TOKEN      its own files    saved session    `auth`
+ *   backup         VAULT_TOKEN      its own files    saved session    `auth`
  *   rotate         VAULT_TOKEN      its own files    saved session    `auth`
  *   renew          VAULT_TOKEN      saved session    its own files    `auth`
  *   monitor        its own files    VAULT_TOKEN      saved session    `auth`
@@ -28,13 +28,11 @@ import { join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import {
-  accessOf,
   AUTH_MOUNT,
   HubReferenceError,
   type HubRole,
   type Reference,
   resolveText,
-  roleOf,
   type TIMER,
   timerRoleName,
   unsetVariable,
@@ -69,7 +67,7 @@ import { helperTokens, lastHelperResult } from './token-helper.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** A command that can run unattended and has its own role. */
-export type Job = 'sync' | keyof typeof TIMER
+export type Job = keyof typeof TIMER
 
 export interface ConnectOptions {
   readonly as: 'operator' | Job | HubRole
@@ -188,7 +186,7 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
   if (job === 'backup' && hub.target.kind !== 'remote') return undefined
   const tokenFile = hub.env.get(ACCOUNT_TOKEN_VARIABLE)
   const mount = jobPlatform(hub.target, job)?.mount
-  if (tokenFile && mount !== undefined && job !== 'sync') {
+  if (tokenFile && mount !== undefined) {
     const role = timerRoleName(hub.hub, job)
     const fix = hub.env.get(DEPLOYMENT_VARIABLE)
       ? redeployHint()
@@ -200,7 +198,7 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
   const files = hub.run.credentials(hub.environment, job)
   const held = readCredentials(files)
   if (held === undefined) return undefined
-  const name = job === 'sync' ? roleOf(accessOf(hub.hub, hub.target), { kind: job }).name : timerRoleName(hub.hub, job)
+  const name = timerRoleName(hub.hub, job)
   // Reread the files on each login, so that a new secret ID works without a restart. Fall back to the credentials read
   // at startup, because the files may be empty while they are being copied.
   const current = (): Credentials => readCredentials(files) ?? held
@@ -215,7 +213,7 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
       return current().secretId
     },
   })
-  const check = { role: { name, files }, acceptUnknown: job === 'sync' }
+  const check = { role: { name, files }, acceptUnknown: false }
   return guarded(hub, endpoint, asOutage(onConfirmedPort(hub, endpoint, fromFiles(hub, files, tokens))), check)
 }
 
@@ -237,11 +235,11 @@ function asOutage(tokens: TokenProvider): TokenProvider {
  * Returns the folder in which a job records a rejected login. The record makes later runs wait before retrying, because
  * repeated failures would make Vault lock the role.
  *
- * Only `sync` and `monitor` need this, because they run every few minutes. The other jobs run at most hourly, and Vault
+ * Only `monitor` needs this, because it runs every few minutes. The other jobs run at most hourly, and Vault
  * resets its count of failed logins between their runs.
  */
 function refusalFolderFor({ env }: OpenHub, as: 'operator' | Job): string | undefined {
-  return as === 'sync' || as === 'monitor' ? refusalFolderOf(env.all()) : undefined
+  return as === 'monitor' ? refusalFolderOf(env.all()) : undefined
 }
 
 function roleTokens(hub: OpenHub, role: HubRole, { endpoint, jwt, isInDoubt = true }: ConnectOptions): TokenProvider {

@@ -4,7 +4,7 @@
  * Invariants:
  * - `max_versions` is raised first, so no current version is evicted.
  * - Each write uses check-and-set against the previous version.
- * - An existing entry keeps its custom metadata, so apply, import and sync treat the restored value as a manual edit
+ * - An existing entry keeps its custom metadata, so apply and import treat the restored value as a manual edit
  *   and do not overwrite it.
  */
 import {

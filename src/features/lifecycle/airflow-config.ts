@@ -182,7 +182,7 @@ export const INSTALL_WHEEL =
 
 export const writesNeedAdopt = (): readonly [message: string, hint: string] => [
   `only a compose project or a Helm chart that ${plenum('adopt')} has set up can save connections to Vault`,
-  `remove airflow_writes from this environment, and copy the edits from Airflow's UI with ${plenum('sync')}`,
+  `remove airflow_writes from this environment, and copy the edits from Airflow's UI with ${plenum('import airflow-db')}`,
 ]
 
 export function wheelNotes({ airflow }: Hub): string[] {

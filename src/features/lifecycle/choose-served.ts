@@ -28,7 +28,7 @@ export function warnOfKeptRows({ hub, served }: OpenHub, chosen: OpenHub, observ
   if (hub.environments.get(served.environment)?.airflowWrites !== true) return
   warn(
     observer,
-    `Airflow's database keeps any connections that were saved for ${served.environment}. Tasks get those that ${chosen.environment} lacks, and ${plenum('sync')} would copy them there`,
+    `Airflow's database keeps any connections that were saved for ${served.environment}. Tasks get those that ${chosen.environment} lacks`,
     'use a separate clone for each environment, so that each has its own database',
   )
 }

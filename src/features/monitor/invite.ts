@@ -23,7 +23,6 @@ import { changeRecord } from '../../core/records/vault-record.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { redeployHint } from '../../hub/formats/heartbeat-format.ts'
-import { accessOf, roleOf } from '../../hub/index.ts'
 import { listenAddressOf } from '../../hub/schema/maintenance-schema.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { openKeyFiles, requireWorkingShares } from '../cluster/index.ts'
@@ -83,7 +82,7 @@ export async function previewMaintenanceInvitation(open: OpenHub, options: Invit
 }
 
 async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: InviteOptions) {
-  const { hub, target } = open
+  const { hub } = open
   const settings = settingsOf(open)
   const { backup } = settings
   requireInvitable(open, { host, lifetimeMs })
@@ -91,7 +90,6 @@ async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: Inv
     throw usageError(`the maintenance service of ${open.environment} runs in Kubernetes`, redeployHint())
   const files = await filesOfService(open, observer)
   const timers = [monitorRole(open), rotateRole(hub), ...(backup === undefined ? [] : [backupTimerRole(hub)])]
-  const sync = settings.sync ? [{ name: roleOf(accessOf(hub, target), { kind: 'sync' }).name, short: 'sync' }] : []
   const delivery = {
     files: [...files].map(([path, file]) => ({
       path,
@@ -102,7 +100,7 @@ async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: Inv
     listen: listenAddressOf(settings),
     backupFolder: backup?.to.startsWith('/') === true ? resolve(backup.to) : undefined,
   }
-  return { timers, delivery, order: { purpose: 'maintenance', host, lifetimeMs, roles: [...timers, ...sync] } as const }
+  return { timers, delivery, order: { purpose: 'maintenance', host, lifetimeMs, roles: timers } as const }
 }
 
 async function warnOfCommandsBesideShares(

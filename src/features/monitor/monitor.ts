@@ -31,20 +31,18 @@ import { countProblems, GROUPS } from './model/groups.ts'
 import { HOSTS_EVIDENCE } from '../../core/health/host-findings.ts'
 import type { StatusSection } from '../../hub/formats/status-format.ts'
 import { sectionsOf } from './model/sections.ts'
-import { checkReview, checkSync } from './own-checks.ts'
+import { checkReview } from './review-check.ts'
 import { diskCheck } from './own-disks.ts'
 
 /** All durations are in milliseconds. */
 export interface MonitorOptions {
-  /** The interval between checks of seal status, sync and the audit logs. */
+  /** The interval between checks of seal status and the audit logs. */
   readonly interval: number
-  /** The interval for all checks other than seal status, sync and the audit logs. */
+  /** The interval for all checks other than seal status and the audit logs. */
   readonly fullEvery: number
   /** How long a failed lookup counts as recent. */
   readonly window: number
   readonly auditLog?: readonly string[] | undefined
-  /** The URL where `plenum sync` listens. If omitted, sync is not checked. */
-  readonly syncUrl?: string | undefined
   readonly skip?: readonly CheckName[] | undefined
   readonly signal: AbortSignal
 }
@@ -67,13 +65,12 @@ export class Monitor {
   #outcomes: ReadonlyMap<HealthCheck, Outcome> = new Map()
 
   constructor(hub: OpenHub, options: MonitorOptions) {
-    const { auditLog, window: windowMs, interval, fullEvery, skip = [], syncUrl } = options
+    const { auditLog, window: windowMs, interval, fullEvery, skip = [] } = options
     this.#hub = hub
     this.#options = options
     this.#staleMs = Math.max(interval, fullEvery) + MAX_ROUND_MS
     this.#audit = auditCheck({ auditLog, windowMs, silenceMs: this.#staleMs })
-    const unused = [...skip, syncUrl === undefined && 'sync', hub.target.maintenance === undefined && 'maintenance']
-    if (hub.target.maintenance === undefined) unused.push('disks')
+    const unused = [...skip, ...(hub.target.maintenance === undefined ? ['maintenance', 'disks'] : [])]
     const wanted = MONITOR_CHECKS.filter((name) => !unused.includes(name))
     this.#results = new Map(wanted.map((name) => [name, { gaps: ['the check has not run yet'] }]))
   }
@@ -83,7 +80,7 @@ export class Monitor {
    * find the other checks' requests in the logs.
    */
   async once(): Promise<Firing[]> {
-    await Promise.all([this.#unauthenticatedChecks(), this.#authenticatedChecks()])
+    await Promise.all([this.#seal(), this.#authenticatedChecks()])
     await this.#disks()
     await this.#logs()
     return firingOf(this.#samples())
@@ -106,7 +103,7 @@ export class Monitor {
       }
     }
     await Promise.all([
-      repeat(interval, () => this.#unauthenticatedChecks()),
+      repeat(interval, () => this.#seal()),
       repeat(fullEvery, () => this.#authenticatedChecks()),
       repeat(interval, () => this.#logs()),
       repeat(interval, () => this.#disks()),
@@ -121,7 +118,7 @@ export class Monitor {
   /** Returns the latest result of every health check, including those that were not checked and raise no alert. */
   checks(): CheckResult[] {
     const outcomes = new Map(this.#outcomes)
-    for (const name of ['seal', 'review', 'sync', 'audit'] as const) {
+    for (const name of ['seal', 'review', 'audit'] as const) {
       if (!this.#results.has(name)) continue
       const { samples = [], gaps = [] } = this.#results.get(name) ?? {}
       const findings = [
@@ -147,10 +144,8 @@ export class Monitor {
     })
   }
 
-  async #unauthenticatedChecks(): Promise<void> {
-    const { signal, syncUrl } = this.#options
-    await this.#runCheck('seal', () => checkServer(this.#hub, signal))
-    if (syncUrl !== undefined) await this.#runCheck('sync', () => checkSync(syncUrl))
+  #seal(): Promise<void> {
+    return this.#runCheck('seal', () => checkServer(this.#hub, this.#options.signal))
   }
 
   #disks(): Promise<void> {

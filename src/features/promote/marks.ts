@@ -43,7 +43,7 @@ export function promotedMarks(
   const marks = { ...own, ...carried, ...(isMarked(carried) && { [HUB]: hub.name }), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
-  // Import and sync may overwrite a value that has the `WRITTEN_VERSION` metadata key. If a person wrote the source
+  // Import may overwrite a value that has the `WRITTEN_VERSION` metadata key. If a person wrote the source
   // value or entered a field, omit the key to protect the promoted value.
   const { kept = [], entered = [] } = fields
   return isInSync(source?.stored) && kept.length + entered.length === 0

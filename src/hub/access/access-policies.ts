@@ -115,16 +115,7 @@ export function ciRules(hub: Hub, writable: readonly string[], roleSettings: rea
   ]
 }
 
-/**
- * Returns the rules for `plenum sync`, which mirrors Airflow's database. Sync may write connections and variables, and
- * soft-delete the ones that it created. It has no access to service secrets, policies or roles. Sync may create the key
- * that it uses to compute digests, but may never replace that key.
- */
-export function syncRules(hub: Hub): PolicyRule[] {
-  const { mount, connections, variables } = hub.vault
-  return [...entryRules(mount, [connections, variables], SYNC_ON_ENTRIES), syncKeyRule(hub)]
-}
-
+/** The writer may create the key of its row digests, but never replace it. */
 export function syncKeyRule(hub: Hub): PolicyRule {
   return {
     path: { exact: `${hub.vault.mount}/data/${ownFolder(hub)}/sync` },
@@ -290,23 +281,6 @@ export const CI_ON_ENTRIES: EntryPermissions = [
   },
   { api: 'delete', capabilities: ['create', 'update'], why: 'soft delete of one version, which can be undone' },
 ]
-
-/**
- * CI's permissions plus `patch` on metadata. Sync uses `patch` to update individual keys in an entry's metadata, so
- * that concurrent writers do not overwrite each other's keys.
- */
-const SYNC_ON_ENTRIES: EntryPermissions = /* @__PURE__ */ CI_ON_ENTRIES.map((permissions) =>
-  permissions.api === 'metadata'
-    ? {
-        ...permissions,
-        capabilities: ['create', 'read', 'update', 'patch', 'list'],
-        // Sync writes `cas_required: false` to create the metadata of a new entry. This is the default value, so no
-        // setting changes.
-        parameters: { custom_metadata: 'any', cas_required: false },
-        why: 'list entries, mark them, and keep the record of what was synced',
-      }
-    : permissions,
-)
 
 const OPERATOR_ON_ENTRIES: EntryPermissions = [
   { api: 'data', capabilities: ['create', 'read', 'update', 'delete'], why: 'entries' },

@@ -6,7 +6,6 @@
  *   plenum-<hub>-airflow-writer      Airflow's API server (with `airflow_writes`): writes connections, or variables too
  *   plenum-<hub>-project-<project>   a project's services: the project's service secrets
  *   plenum-<hub>-ci                  a pipeline that runs plan and apply
- *   plenum-<hub>-sync                `plenum sync`: connections and variables, and its own key
  *   plenum-<hub>-operator            the hub's operator, who administers all of Vault unless `confined: true`
  *
  * With `teams: apart`, the following roles replace Airflow's role. With `teams: moving`, the first two exist alongside
@@ -33,14 +32,13 @@ import {
   projectRules,
   REVOKING_RULES,
   WRITERS_RULE,
-  syncRules,
 } from './access-policies.ts'
-import { changeListRules, rotationDatesRule } from './index-rules.ts'
+import { rotationDatesRule } from './index-rules.ts'
 import { confine, isConfined, ownPaths, pendingRevocationsRule, secretIdRules } from './confinement.ts'
 import type { Hub, PlatformLogin, VaultTarget } from '../hub.ts'
 import { SHARED, vaultNameOf } from '../layout.ts'
 import { hasPage, pageRules } from './page-policy.ts'
-import { pipelineRecordRules, readerRecordRules } from './record-rules.ts'
+import { pipelineRecordRules } from './record-rules.ts'
 import { revokedRules, revokedRulesOfProject } from './revoked-rules.ts'
 import { teamCiRules } from './team-ci-policy.ts'
 import {
@@ -210,7 +208,6 @@ export function purposesOf(hub: Hub, target?: VaultTarget): RolePurpose[] {
     ...each('project'),
     ...(teams === 'apart' ? each('team-ci') : []),
     { kind: 'ci' },
-    { kind: 'sync' },
     { kind: 'operator' },
   ]
 }
@@ -241,7 +238,7 @@ export function roleOf(access: HubAccess, purpose: RolePurpose): HubRole {
   )
 }
 
-/** Returns a role's name without the hub prefix: `airflow`, `project-trading`, `ci`, `sync`, `operator`. */
+/** Returns a role's name without the hub prefix: `airflow`, `project-trading`, `ci`, `operator`. */
 export function shortRoleName({ purpose }: Pick<HubRole, 'purpose'>): string {
   if (['shared', 'page', 'writer'].includes(purpose.kind)) return `airflow-${purpose.kind}`
   if (!('project' in purpose)) return purpose.kind
@@ -306,7 +303,6 @@ function textOf(
   if (purpose.kind === 'ci') rules.push(rotationDatesRule(hub), ...pipelineRecordRules(hub))
   if (purpose.kind === 'team-ci') rules.push(...pipelineRecordRules(hub, purpose.project))
   if (purpose.kind === 'operator' && target?.kind === 'service') rules.push(...MACHINE_LOGIN_RULES)
-  if (purpose.kind === 'sync') rules.push(...readerRecordRules(hub))
   return markedPolicy(hub, readers, confine(hub, confinedTo, rules))
 }
 
@@ -346,11 +342,6 @@ function contentOf(
     }
     case 'ci':
       return ['a pipeline that runs plenum plan and plenum apply', rulesOfCi(hub, mounts, target)]
-    case 'sync':
-      return [
-        'plenum sync: what people change in Airflow',
-        [...syncRules(hub), ...layoutRules(hub), ...revokedRules(hub, ['airflow']), ...changeListRules(hub)],
-      ]
     case 'operator':
       return [
         'a person who runs the hub',
@@ -371,7 +362,7 @@ function layoutRules(hub: Hub): PolicyRule[] {
 
 function rulesOfCi(hub: Hub, mounts: readonly string[], target: VaultTarget | undefined): PolicyRule[] {
   const writable = purposesOf(hub, target)
-    .filter(({ kind }) => kind !== 'ci' && kind !== 'sync' && kind !== 'operator')
+    .filter(({ kind }) => kind !== 'ci' && kind !== 'operator')
     .map((purpose) => roleName(hub, purpose))
   return [
     ...ciRules(hub, writable, SETTING_NAMES),

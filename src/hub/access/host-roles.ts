@@ -20,7 +20,7 @@ export const HOST_NAME: RegExp = /^[a-z0-9](?:[a-z0-9.-]{0,98}[a-z0-9])?$/
 /** The short names of the roles that a host may obtain. */
 const OBTAINABLE: Readonly<Record<HostPurpose, RegExp>> = {
   airflow: /^(?:airflow|airflow-shared|airflow-page|airflow-writer|(?:team|project)-.+)$/,
-  maintenance: /^(?:backup|monitor|rotate|sync)$/,
+  maintenance: /^(?:backup|monitor|rotate)$/,
   ci: /^ci(?:-.+)?$/,
 }
 

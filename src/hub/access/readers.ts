@@ -60,7 +60,7 @@ export function isMeantFor(reader: RolePurpose, { project, sharedWith = [] }: De
 
 /**
  * Whether Airflow or a service needs the role to get a declared entry. A team or project without entries has nothing to
- * read. Pipelines, `plenum sync` and the `operator` role serve no entries.
+ * read. Pipelines and the `operator` role serve no entries.
  */
 export function isRoleInUse(hub: Hub, { purpose }: Pick<HubRole, 'purpose'>): boolean {
   const { entries, airflow } = hub

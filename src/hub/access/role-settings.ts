@@ -30,6 +30,7 @@ const MINUTE = 60
 const HOUR = 60 * MINUTE
 const DAY = 24 * HOUR
 
+type RoleKind = RolePurpose['kind'] | 'timer'
 type Lifetimes = Pick<RoleSettings, 'secret_id_ttl' | 'token_max_ttl' | 'token_ttl' | 'token_type'>
 
 const BY_READER = {
@@ -55,12 +56,8 @@ const BY_READER = {
    * here, since a failing pipeline is easy to notice.
    */
   ci: { token_type: 'service', token_ttl: 15 * MINUTE, token_max_ttl: HOUR, secret_id_ttl: 90 * DAY },
-  /**
-   * `plenum sync` runs for months and logs in again every hour. The secret ID does not expire, because an expired
-   * secret ID would stop sync without anyone noticing. Expiry would also add little security, since the password of
-   * Airflow's database is stored next to the secret ID.
-   */
-  sync: { token_type: 'service', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
+  /** The secret ID of a scheduled job does not expire, because that would stop the job without anyone noticing. */
+  timer: { token_type: 'service', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
   /**
    * An operator's token can be renewed for at most one working day. The secret ID expires, because people tend to leave
    * secret IDs on a disk and forget them.
@@ -68,7 +65,7 @@ const BY_READER = {
   operator: { token_type: 'service', token_ttl: HOUR, token_max_ttl: 8 * HOUR, secret_id_ttl: 30 * DAY },
 } as const
 
-const LIFETIMES: Readonly<Record<RolePurpose['kind'], Lifetimes>> = {
+const LIFETIMES: Readonly<Record<RoleKind, Lifetimes>> = {
   ...BY_READER,
   shared: BY_READER.airflow,
   page: BY_READER.airflow,
@@ -77,7 +74,7 @@ const LIFETIMES: Readonly<Record<RolePurpose['kind'], Lifetimes>> = {
   'team-ci': BY_READER.ci,
 }
 
-export function roleSettings(kind: RolePurpose['kind'], policies: readonly string[]): RoleSettings {
+export function roleSettings(kind: RoleKind, policies: readonly string[]): RoleSettings {
   return {
     bind_secret_id: true,
     // Unlimited, because every Airflow process, pipeline run and command logs in with the same secret ID.
@@ -87,7 +84,7 @@ export function roleSettings(kind: RolePurpose['kind'], policies: readonly strin
   }
 }
 
-export function tokenSettings(kind: RolePurpose['kind'], policies: readonly string[]): TokenSettings {
+export function tokenSettings(kind: RoleKind, policies: readonly string[]): TokenSettings {
   const { token_max_ttl, token_ttl, token_type } = LIFETIMES[kind]
   return {
     token_explicit_max_ttl: 0,

@@ -11,7 +11,6 @@ export type RolePurpose =
   | OfProject<'team'>
   | OfProject<'team-ci'>
   | { readonly kind: 'ci' }
-  | { readonly kind: 'sync' }
   | { readonly kind: 'operator' }
 
 interface OfProject<Kind> {

@@ -20,7 +20,7 @@ const SLOTS = 10
 
 /**
  * Change records are dropped to keep an entry within this number of metadata keys. Vault allows more keys, but the rest
- * are reserved for `plenum sync` and for users.
+ * are reserved for other marks and for users.
  */
 const MAX_KEYS_WITH_RECORDS = MAX_METADATA_KEYS - 20
 

@@ -9,7 +9,7 @@ import { WHOLE_HUB } from './entry-index.ts'
 import { section, type StatusFinding, type StatusSection } from './status-format.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
-export const JOBS = ['backup', 'revocations', 'rotate', 'sync', 'renew'] as const
+export const JOBS = ['backup', 'revocations', 'rotate', 'renew'] as const
 export type JobName = (typeof JOBS)[number]
 
 export interface JobResult {

@@ -10,7 +10,6 @@ export const MONITOR_CHECKS = [
   'review',
   'members',
   'seal',
-  'sync',
   'audit',
   'maintenance',
   'disks',

@@ -14,7 +14,7 @@ export function checkAirflowWrites({ draft: { hub }, findings }: RuleContext): v
         {
           code: 'hub-airflow-writes',
           text: `Airflow cannot write to Vault ${why}`,
-          hint: `change that, or remove airflow_writes and copy the edits from Airflow's UI with ${plenum('sync')}`,
+          hint: `change that, or remove airflow_writes and copy the edits from Airflow's UI with ${plenum('import airflow-db')}`,
         },
       )
   }

@@ -4,7 +4,6 @@ import { durationMs } from '../../base/text/index.ts'
 import { NAMESPACE_NAME } from '../access/job-account.ts'
 import { type DeploymentSettings, listenAddressOf } from '../schema/maintenance-schema.ts'
 import type { RuleContext } from './rule.ts'
-import { plenum } from '../../base/findings/command-line.ts'
 
 const IMAGE = /^\w[\w.:/@-]*$/
 const OBJECT_NAME = /^[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/
@@ -69,8 +68,6 @@ export function checkMaintenance({ draft: { hub }, document, findings }: RuleCon
         complain(['kubernetes', key], `expected ${expected}`, `for example  ${key}: ${example}`)
     }
     if (logs.length > 0) complain(['audit_logs'], "a pod cannot read Vault's audit logs", 'remove this key')
-    if (maintenance.sync)
-      complain(['sync'], 'sync cannot log in with a service account', `run ${plenum('sync')} as its own Deployment`)
   }
 }
 

@@ -26,7 +26,6 @@ export interface MaintenanceSettings {
   readonly backup?: BackupSettings | undefined
   readonly rotate_every: string
   readonly retire_after?: string | undefined
-  readonly sync: boolean
   readonly audit_logs?: readonly string[] | undefined
   readonly skip: readonly MonitorCheck[]
   readonly listen: string
@@ -76,9 +75,6 @@ const maintenance = z.strictObject({
   retire_after: text.optional().meta({
     description:
       'Retire a rotated value after this time, even if the audit logs cannot show that nothing uses it. Default: wait for the logs.',
-  }),
-  sync: z.boolean().default(false).meta({
-    description: "Copy Airflow's database to Vault at each interval, as `plenum sync --once` does. Default: false.",
   }),
   audit_logs: z.array(text).optional().meta({
     description:

@@ -43,7 +43,7 @@ export async function requireNoRevokedValue(kv: KvMount, entry: Entry, { current
   if (isRevoked && kv.revocations !== undefined) throw kv.revocations.refusal(entry.path, fields)
 }
 
-/** Whether the entry was saved in Airflow, or synced from its database. */
+/** Whether the entry was copied from a row that was saved in Airflow. */
 export function isFromRow({ stored }: Entry): boolean {
   return isLive(stored) && followsRow(stored?.customMetadata)
 }

@@ -59,7 +59,7 @@ export function wireWriter(project: Project, survey: Survey, open: OpenHub): (te
   const declaring = (value: 'all' | undefined) => (text: string) =>
     withEnvironment(text, [environment, 'airflow_writes'], value)
   if (refusal !== undefined) {
-    const text = `does not write the connections that you save in its UI to Vault, because ${refusal.message}. ${plenum('sync --compose .')} copies them`
+    const text = `does not write the connections that you save in its UI to Vault, because ${refusal.message}. ${plenum('import airflow-db --compose .')} copies them`
     draft.remarks.splice(-1, 1, { where: 'Airflow', text })
     removeBase(project)
     return target.airflowWrites === true ? declaring(undefined) : unchanged

@@ -60,7 +60,7 @@ export interface Review {
   readonly takeovers: Takeover[]
   /**
    * The entries that this branch newly declares as `external`. Such a declaration reserves the ID for the project. If a
-   * value with that ID is later imported or synced, the project will own it.
+   * value with that ID is later imported or saved in Airflow, the project will own it.
    */
   readonly claims: { readonly address: Address; readonly project: string }[]
   readonly moves: Move[]

@@ -24,7 +24,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import { writeService } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { DRY_RUN } from '../../../terminal/shared-options.ts'
-import { listenForStatus, urlOf } from '../../../terminal/status-listener.ts'
+import { listenForStatus } from '../../../terminal/status-listener.ts'
 import type { ConfigFlags, MonitorFlags } from './options.ts'
 import type { CheckResult } from '../../../hub/formats/check-result.ts'
 import { usesService } from '../../../core/runtime/with-vault.ts'
@@ -35,7 +35,7 @@ const MAX_NOTES = 10
 const DAY = 86_400_000
 
 export function monitor(options: MonitorFlags, screen: Screen): Promise<number> {
-  const { once = false, listen, sync = 'none', interval, fullEvery } = options
+  const { once = false, listen, interval, fullEvery } = options
   if (!once && (options.window < 2 * interval || Math.max(interval, fullEvery) > DAY))
     throw usageError(
       'the monitor would miss failures with these intervals',
@@ -55,7 +55,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
       `run ${plenum('monitor setup')} to create dedicated credentials for the monitor`,
     )
   return interruptible(async (signal) => {
-    const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
+    const watch = new Monitor(hub, { ...options, signal })
     if (once) return report(await watch.once(), watch.checks(), screen)
     return serve(watch, listen, undefined, signal, screen)
   })
@@ -63,7 +63,6 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
 
 function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<number> {
   const settings = settingsOf(hub)
-  const { sync = 'none' } = options
   const { auditLogs: auditLog } = findJobInputs(hub)
   const isInPod = hub.env.get(DEPLOYMENT_VARIABLE) !== undefined
   const declared = listenAddressOf(settings)
@@ -88,7 +87,6 @@ function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<
         // A confined role may not list the members of the company's cluster.
         ...(isInPod && isConfined(hub.target) ? (['members'] as const) : []),
       ],
-      syncUrl: sync === 'none' ? undefined : urlOf(sync),
       signal,
     })
     const sections = () => watch.hostSections()

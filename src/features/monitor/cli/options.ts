@@ -22,10 +22,9 @@ export const MONITOR_OPTIONS = {
     parse: parseHostAndPort,
   },
   ...AUDIT_LOG,
-  '--sync <address>': { help: 'also monitor the `plenum sync` listening at HOST:PORT', parse: parseHostAndPort },
   '--skip <check...>': { help: 'checks to skip', choices: MONITOR_CHECKS },
   '--interval <duration>': {
-    help: 'how often to check seal status, sync and the audit logs',
+    help: 'how often to check seal status and the audit logs',
     default: '30s',
     parse: parseDuration,
   },

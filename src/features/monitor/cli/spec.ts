@@ -26,9 +26,9 @@ export const MONITOR_COMMAND = defineCommand({
   name: 'monitor',
   summary: 'Monitor the hub, with metrics and alerts for Prometheus or cron',
   description:
-    'Monitors lookups, seal status, drift, credentials, certificates, rotations, backups, access reviews and sync, and serves the results as Prometheus metrics until stopped. A check that cannot run also raises an alert. With --jobs, it is the maintenance service, which also runs backups, restore tests, rotations, renewals and sync.',
+    'Monitors lookups, seal status, drift, credentials, certificates, rotations, backups and access reviews, and serves the results as Prometheus metrics until stopped. A check that cannot run also raises an alert. With --jobs, it is the maintenance service, which also runs backups, restore tests, rotations and renewals.',
   options: MONITOR_OPTIONS,
-  examples: ['plenum monitor -e prod --sync 9464', 'plenum monitor --once -q --window 1h --skip backup review'],
+  examples: ['plenum monitor -e prod', 'plenum monitor --once -q --window 1h --skip backup review'],
   run: async (options, screen) => (await commands()).monitor(options, screen),
   commands: [
     defineCommand({

@@ -143,7 +143,6 @@ export const ALERTS: readonly Alert[] = [
     10,
     'a job fails, or the maintenance service is stopped or outdated',
   ),
-  warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'plenum sync is lagging or needs manual action'),
 ]
 
 export interface Firing extends Pick<Alert, 'name' | 'severity' | 'summary'>, Pick<Sample, 'labels' | 'notes'> {}

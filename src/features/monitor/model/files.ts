@@ -82,7 +82,7 @@ export function routesText(scope: Scope, projects: readonly Project[], { mailTo,
       email_configs: [{ to, send_resolved: true }],
     })),
     inhibit_rules: [
-      inhibit('PlenumVaultDown', 'PlenumCheckFailed|PlenumClusterDegraded|PlenumSyncFailing'),
+      inhibit('PlenumVaultDown', 'PlenumCheckFailed|PlenumClusterDegraded'),
       inhibit('PlenumAirflowLoginRejected', 'PlenumVerifyFailing|PlenumAirflowFailing'),
       inhibit('PlenumCredentialEnded', 'PlenumCredentialEnding', 'role'),
     ],

@@ -77,8 +77,6 @@ export function jobsOf(
         ...flag('audit-log', ...inputs.auditLogs),
       ],
     })
-  if (settings.sync)
-    jobs.push({ name: 'sync', role: 'sync', everyMs: msOf(settings.interval), args: ['sync', '--once'] })
   if (inputs.canRenew) jobs.push({ name: 'renew', role: 'renew', everyMs: 24 * HOUR_MS, args: ['cluster', 'renew'] })
   return jobs
 }

@@ -1,2 +1,0 @@
-/** The parts of `sync` that other features use. */
-export { fetchSyncHealth } from './fetch-status.ts'
