@@ -35,7 +35,7 @@ it.each([
   ['package-lock.json', 'write uses a b c d e f g'],
   ['src/cli/run.ts', 'f g'],
   ['Dockerfile', 'g'],
-  ['docs/reference/sync.md', ''],
+  ['docs/reference/export.md', ''],
 ])('a change to %s selects: %s', (file, names) => {
   const selected = affectedTests([file], SOURCES).map((path) => /(\w+)\.test\.ts$/.exec(path)[1])
   expect(selected.join(' ')).toBe(names)

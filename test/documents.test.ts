@@ -66,12 +66,10 @@ const familyOf = (code: string): string => code.replace(/-.*/, '')
 const OPEN_FAMILIES: ReadonlySet<string> = new Set(['airflow', 'token', 'kv', 'dag', 'secret'])
 
 /**
- * Strings that look like error codes but are not, such as sync results, sync's custom_metadata keys, TLS modes and a
+ * Strings that look like error codes but are not, such as custom_metadata keys, TLS modes and a
  * header.
  */
 const NO_CODES: ReadonlySet<string> = new Set([
-  'vault-ahead',
-  'vault-wins',
   'access-control-request-method',
   'audit-log',
   'cluster-admin',

@@ -45,13 +45,7 @@ const EXCEPTIONS = {
   'src/features/access/last-review.ts': ['writeSecret', 'the record of the last access review is not an entry'],
   'src/core/health/published.ts': ['writeSecret', 'the published status is a generated record, not an entry'],
   'src/core/rotation/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],
-  'src/features/sync/model/sync-key.ts': ['writeSecret', "the key of sync's digests is not an entry"],
   'src/sources/clean-up/undo-store.ts': ['removeSecret writeSecret', 'undo records are not entries'],
-  'src/features/sync/model/vault-object.ts': [
-    'createMetadata deleteSecretVersion patchCustomMetadata',
-    'sync claims a version in the metadata before it writes, so that several processes can run at once',
-  ],
-  'src/features/sync/model/follow.ts': ['createMetadata', "part of sync's claim protocol, through vault-object.ts"],
   'src/testing/seed.ts': ['writeSecret', 'a new test server is seeded as another program would write: without marks'],
 }
 

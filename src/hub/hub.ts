@@ -2,6 +2,7 @@
  * The types of a hub as returned by `loadHub`, with defaults applied and absolute paths. `WrittenHub` (`written.ts`)
  * describes the hub as users write it in plenum.yaml, and is not used after loading.
  */
+import type { RemovedKey } from './removed-keys.ts'
 import type { BackendChoice } from '../airflow/settings.ts'
 import type { AgentRule } from './schema/agent-schema.ts'
 import type { MaintenanceSettings } from './schema/maintenance-schema.ts'
@@ -360,6 +361,8 @@ export interface Hub {
    * projects. Undefined if all projects were loaded.
    */
   readonly onlyFor?: string | undefined
+  /** The keys of earlier releases that were ignored. Default: none. */
+  readonly removedKeys?: readonly RemovedKey[] | undefined
   /**
    * The references that are forbidden or cannot be resolved. Set only if the hub was loaded in `by-project` mode. A
    * plan skips every project that has such a reference. Default: none.

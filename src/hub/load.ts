@@ -20,9 +20,10 @@ import { type Complaint, type DocPath, dottedPath } from './messages.ts'
 import { type DraftEntry, normalise } from './normalise.ts'
 import { withOverrides } from './overrides.ts'
 import { withProjectFiles } from './project-files.ts'
+import { removedKeysIn } from './removed-keys.ts'
 import { checkRules } from './rules/index.ts'
 import { WRITTEN_HUB } from './schema/schema.ts'
-import { isMapping, valueAt } from './value.ts'
+import { isMapping, valueAt, withValue } from './value.ts'
 import type { WrittenHub } from './written.ts'
 
 export interface LoadOptions {
@@ -56,9 +57,11 @@ export function loadHub(options: LoadOptions): HubResult {
   const own = readDocument(file, typeof text === 'string' ? parseText(text) : text)
   const alone = typeof references === 'object' && references.alone === true ? references.project : undefined
   const base = withProjectFiles(own, { file, env, files, texts: projectTexts, alone })
+  const removedKeys = removedKeysIn(base.plain)
+  const current = removedKeys.reduce((all, { keys, rest }) => withValue(all, keys, rest), base.plain)
   // Normalize keys with empty values before applying the overrides. In an override, an empty value has a different
   // meaning: it removes the key.
-  const filled = base.plain === undefined ? base : { ...base, plain: withoutEmptyKeys(base.plain) }
+  const filled = current === undefined ? base : { ...base, plain: withoutEmptyKeys(current) }
   const document = withOverrides(filled, { file, files, environment })
   const { findings, plain } = document
   const written = plain === undefined ? undefined : readStructure(plain, document)
@@ -88,6 +91,7 @@ export function loadHub(options: LoadOptions): HubResult {
   const errors = found.filter((error) => malformed.every(({ message }) => message !== error))
   const hub = {
     ...draft.hub,
+    ...(removedKeys.length === 0 ? {} : { removedKeys }),
     ...(document.unread === undefined ? {} : { onlyFor: alone }),
     ...(broken === undefined || broken.length === 0 ? {} : { broken }),
   }

@@ -7,10 +7,7 @@
  */
 import { setFlagsFromString } from 'node:v8'
 
-/**
- * Makes V8 collect garbage aggressively. Intended for background work that runs every few seconds and is not
- * latency-sensitive.
- */
+/** Makes V8 collect garbage aggressively, for a command that reads large audit logs. */
 export function keepHeapSmall(): void {
   setFlagsFromString('--heap-growing-percent=20')
   setFlagsFromString('--semi-space-growth-factor=1')

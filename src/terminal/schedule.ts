@@ -130,7 +130,6 @@ export async function writeService(
   const { shellQuote } = await import('../airflow/index.ts')
   const { shown } = await import('../core/runtime/open-hub.ts')
   const { scheduleService } = await import('../core/schedule/write.ts')
-  const { variablesFile } = await import('../core/schedule/timer.ts')
   // Leave `--trust` out of the service's command line. The option writes to the configuration folder, and the service's
   // sandbox makes that folder read-only.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
@@ -138,7 +137,6 @@ export async function writeService(
   const service = { ...job, ...ownProgram(screen), args, preview: dryRun?.preview }
   const written = scheduleService(hub, service, options.processEnv)
   const { name } = written
-  const { variables = [] } = job
   const files = written.files.map((file) => shellQuote(shown(file))).join(' ')
   const install = `sudo install -m 644 ${files} /etc/systemd/system/ && sudo systemctl enable --now ${name}.service`
   if (written.warning !== undefined) screen.warn(written.warning)
@@ -147,15 +145,10 @@ export async function writeService(
       'the service will run as root, because this command was run as root',
       'to run the service as another user, run this command again as that user',
     )
-  if (variables.length > 0)
-    screen.warn(
-      `${variables.join(', ')} must be set separately, because secrets are not written to the unit file`,
-      `before you start the service, set each variable in ${variablesFile(name)}, with mode 0600`,
-    )
-  if (dryRun !== undefined) return dryRun.conclude({ name, files: written.files, variables })
+  if (dryRun !== undefined) return dryRun.conclude({ name, files: written.files })
   for (const file of written.kept) screen.say(`the previous unit file was saved to ${shown(file)}`)
   screen.say('to install and start the service:')
   screen.print(install)
-  screen.document({ ...written, variables, install })
+  screen.document({ ...written, install })
   return 0
 }

@@ -63,7 +63,7 @@ export interface Screen extends Observer, Messages {
 }
 
 /** The version of the `--json` output. It changes only if a field is removed or its meaning changes. */
-export const FORMAT_VERSION = 1
+const FORMAT_VERSION = 1
 
 /** The indent for continuation lines, which aligns them with the text after `plenum: `. */
 const INDENT = ' '.repeat('plenum: '.length)

@@ -1,26 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { SyncStatus } from '../features/sync/model/index.ts'
 import { listenForStatus, type StatusListener } from './status-listener.ts'
 
-const clock = { now: Date.UTC(2026, 0, 1) }
-const status = new SyncStatus(
-  () => clock.now,
-  1000,
-  () => [['variable:planted', { kind: 'conflict', what: 'both-changed' }]],
-)
+const status = { health: () => ({ status: 'ok' }), metrics: () => 'plenum_up 1\n' }
 let listener: StatusListener
 beforeAll(async () => {
   listener = await listenForStatus({ host: '127.0.0.1', port: 0 }, status)
 })
 afterAll(() => listener.close())
 
-const pass = (): void => status.note({ kind: 'pass', result: { kind: 'full', looked: 0, findings: [] }, durationMs: 0 })
-
 describe('/healthz', () => {
-  it('returns 200 while sync is starting or healthy', async () => {
-    const starting = await fetch(`${listener.url}/healthz`)
-    expect([starting.status, await starting.json()]).toEqual([200, expect.objectContaining({ status: 'starting' })])
-    pass()
+  it('returns the status as JSON', async () => {
     const well = await fetch(`${listener.url}/healthz?verbose`)
     expect(await well.json()).toEqual(status.health())
     expect([well.status, well.headers.get('content-type'), well.headers.get('cache-control')]).toEqual([
@@ -29,23 +18,14 @@ describe('/healthz', () => {
       'no-store',
     ])
   })
-
-  it('returns 503 while sync is failing', async () => {
-    clock.now += 3_600_000
-    const failing = await fetch(`${listener.url}/healthz`)
-    expect([failing.status, await failing.json()]).toEqual([503, expect.objectContaining({ status: 'failing' })])
-    pass()
-    expect((await fetch(`${listener.url}/healthz`)).status).toBe(200)
-  })
 })
 
 describe('/metrics', () => {
-  it('returns Prometheus text without entry names', async () => {
+  it('returns Prometheus text', async () => {
     const response = await fetch(`${listener.url}/metrics`)
     expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8')
     const text = await response.text()
     expect(text).toBe(status.metrics())
-    expect(text).not.toContain('planted')
   })
 
   it('responds to HEAD without a body', async () => {

@@ -8,7 +8,7 @@ import type { HostAndPort } from './arguments.ts'
 import { CommandError } from '../base/findings/failure.ts'
 
 interface Status {
-  health(): { readonly status: 'starting' | 'ok' | 'failing' }
+  health(): object
   metrics(): string
 }
 
@@ -38,7 +38,7 @@ export async function listenForStatus({ host, port }: HostAndPort, status: Statu
   }
 }
 
-export function urlOf({ host, port }: HostAndPort): string {
+function urlOf({ host, port }: HostAndPort): string {
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
@@ -61,11 +61,7 @@ function answer(request: IncomingMessage, response: ServerResponse, status: Stat
   if (request.method !== 'GET' && request.method !== 'HEAD') {
     return send(response, 405, 'text/plain; charset=utf-8', 'method not allowed: use GET\n', { Allow: 'GET, HEAD' })
   }
-  if (path === '/healthz') {
-    const health = status.health()
-    const code = health.status === 'failing' ? 503 : 200
-    return send(response, code, 'application/json', `${JSON.stringify(health)}\n`)
-  }
+  if (path === '/healthz') return send(response, 200, 'application/json', `${JSON.stringify(status.health())}\n`)
   if (path === '/metrics') return send(response, 200, 'text/plain; version=0.0.4; charset=utf-8', status.metrics())
   return send(response, 404, 'text/plain; charset=utf-8', 'not found: use /healthz or /metrics\n')
 }

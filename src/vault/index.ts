@@ -58,7 +58,6 @@ export {
 export type { SecretData } from './kv-mount.ts'
 export { listPlainSecrets, readPlainSecret } from './kv1.ts'
 export {
-  createMetadata,
   deleteSecret,
   deleteSecretVersion,
   listAllSecrets,

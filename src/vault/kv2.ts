@@ -232,19 +232,6 @@ export async function writeCustomMetadata(
 }
 
 /**
- * Creates a secret's metadata if it does not exist yet. The request sets only `cas_required: false`, which is the
- * default, so existing custom metadata is left unchanged.
- */
-export async function createMetadata(
-  client: VaultRequester,
-  mount: string,
-  path: string,
-  signal?: AbortSignal,
-): Promise<void> {
-  await requestVault(client, 'POST', inMount(mount, 'metadata', path), { body: { cas_required: false }, signal })
-}
-
-/**
  * Updates the specified keys of the custom metadata and leaves the others unchanged; null removes a key. The update is
  * atomic, so concurrent writers of different keys do not overwrite each other. Returns false if the secret does not
  * exist.

@@ -26,14 +26,11 @@ interface Case {
   readonly way: Way
 }
 
-/**
- * Together with the `sync` tests, which use the same database reader, these cases cover every Airflow version on every
- * database.
- */
 const CASES: readonly Case[] = [
   { line: '3.4', kind: 'postgres', way: 'dsn' },
   { line: '3.4', kind: 'sqlite', way: 'home' },
   { line: '2.11', kind: 'mariadb', way: 'home' },
+  { line: '2.11', kind: 'postgres', way: 'home' },
 ]
 
 interface Populated {

@@ -13,7 +13,7 @@ const POLICY = 'sys/policies/acl/plenum-quay-airflow-writer'
 
 export function testView(line: '3.3' | '3.4'): void {
   let running: WritingAirflow
-  let hub, set, stored, send, post, patch, remove, sync
+  let hub, set, stored, send, post, patch, remove
 
   const get = async (path: string) => {
     const answer = await running.server.send('GET', path)
@@ -43,7 +43,7 @@ export function testView(line: '3.3' | '3.4'): void {
     // Without a key, a value in any row would be found.
     const settings = { AIRFLOW__CORE__FERNET_KEY: '', AIRFLOW__CORE__TEST_CONNECTION: 'Enabled' }
     running = await startWritingAirflow(line, 'all', settings)
-    ;({ hub, set, stored, send, post, patch, remove, sync } = running)
+    ;({ hub, set, stored, send, post, patch, remove } = running)
   })
 
   afterAll(() => running?.close())
@@ -148,7 +148,7 @@ export function testView(line: '3.3' | '3.4'): void {
     expect(await stored('yawl')).toEqual({ ...now, login: 'etl_a' })
   })
 
-  it('tells list, history, verify, plan, sync and the change list about a new connection', async () => {
+  it('tells list, history, verify, plan and the change list about a new connection', async () => {
     expect([await post('tug', { password: FIRST }), await patch('tug', { host: 'pier' })]).toEqual([SAVED, SAVED])
     expect(await post('tug')).toMatch(/^409 .*Vault already has tug/)
     const { entries } = JSON.parse(await hub.plenum('list', '--json'))
@@ -158,10 +158,8 @@ export function testView(line: '3.3' | '3.4'): void {
     expect(await hub.plenum('plan')).toContain('no changes')
     const changes = (await hub.api('secret/data/plenum/quay/catalog/shop/changes')).data.data.json
     expect(JSON.parse(changes).changed[0].path).toBe('airflow/connections/tug')
-    expect(await sync('tug')).toMatchObject({ status: 0, out: expect.not.stringContaining('tug') })
     // A script adds a row with the same ID.
     await addRow('tug', 'script')
-    await sync('tug')
     expect(await stored('tug')).toEqual({ conn_type: 'http', host: 'pier', password: FIRST })
     expect([await remove('tug'), await stored('tug'), await hasRow('tug')]).toEqual([SAVED, 'deleted', false])
     expect([await post('tug', { host: 'again' }), await stored('tug')]).toEqual([
@@ -170,12 +168,21 @@ export function testView(line: '3.3' | '3.4'): void {
     ])
   })
 
-  it('moves an edited row to Vault, also one that an earlier save or sync has copied', async () => {
+  it('moves an edited row to Vault, also one that an import has copied', async () => {
     await Promise.all(['skiff', 'punt'].map((id) => addRow(id, 'row')))
-    await sync('punt')
+    await hub.plenum(
+      'import',
+      'airflow-db',
+      '--airflow-home',
+      running.home,
+      '--only',
+      'punt',
+      '--project',
+      'shop',
+      '--yes',
+    )
     for (const id of ['skiff', 'punt']) {
       expect(await patch(id, { password: FIRST })).toEqual(SAVED)
-      expect(await sync(id)).toMatchObject({ status: 0, out: expect.not.stringContaining(id) })
       expect([await stored(id), await hasRow(id)]).toEqual([{ conn_type: 'http', host: 'row', password: FIRST }, false])
     }
   })

@@ -11,7 +11,7 @@ const [FIRST, SECOND, THIRD] = ['canary-first-71c0', 'canary-second-93be', 'cana
 
 describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   let running: WritingAirflow
-  let hub, database, server, home, mounted, set, stored, send, post, patch, remove, sync
+  let hub, database, server, home, mounted, set, stored, send, post, patch, remove
 
   const airflow = (...commands: (readonly string[])[]) => running.airflow(commands)
   const ids = async () => (await hub.api('secret/metadata/airflow/connections?list=true')).data.keys
@@ -22,7 +22,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   beforeAll(async () => {
     // Airflow's teams keep the view off.
     running = await startWritingAirflow(line, true, { AIRFLOW__CORE__MULTI_TEAM: 'True' })
-    ;({ hub, database, server, home, mounted, set, stored, send, post, patch, remove, sync } = running)
+    ;({ hub, database, server, home, mounted, set, stored, send, post, patch, remove } = running)
   })
 
   afterAll(() => running?.close())
@@ -63,7 +63,12 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     if (line === '2.11') expect(await form.edit('ferry', { conn_id: 'renamed' })).toMatch(/cannot be renamed/)
     expect(await form.remove('ferry')).toBe('')
     expect(await task('deleted')).toBe('AirflowNotFoundException')
-    await hub.plenum('sync', 'undelete', '--yes')
+    await hub.plenum(
+      'restore',
+      'ferry',
+      String((await hub.api('secret/metadata/airflow/connections/ferry')).data.current_version),
+      '--yes',
+    )
     expect(await task('undeleted')).toEqual(['south', THIRD])
 
     // A task may still write a row that Vault hides.
@@ -81,7 +86,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(await stored('snow')).toMatchObject({ login: 'clerk', extra: { private_key_content: FIRST } })
   })
 
-  it('marks an entry so that list, history, plan and sync understand it', async () => {
+  it('marks an entry so that list, history and plan understand it', async () => {
     const extra = '{"z": [1, 0.5, null], "é\\ud83d\\ude00": {"b": true}, "\\uff5e": "\\u2028", "a.b": 1e21}'
     expect(await post('tug', { host: 'dock', port: 81, password: FIRST, extra })).toEqual(SAVED)
     expect(await post('exact', { extra: '{"id":  12345678901234567890, "rate": 1.0}' })).toEqual(SAVED)
@@ -98,18 +103,11 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(await hub.plenum('history', 'tug')).toMatch(/role airflow-writer \(\w+\) +airflow +host\n/)
     expect(await hub.plenum('plan')).toContain('no changes')
 
-    const metadata = () =>
-      Promise.all(['tug', 'exact'].map((id) => hub.api(`secret/metadata/airflow/connections/${id}`)))
-    const before = (await metadata()).map(({ data }) => data)
-    for (const id of ['tug', 'exact'])
-      expect(await sync(id)).toMatchObject({ status: 0, out: expect.not.stringContaining(id) })
-    expect((await metadata()).map(({ data }) => data)).toEqual(before)
-
     await hub.plenum('declare', 'exact', '--yes')
     expect(readFileSync(join(hub.folder, 'plenum.yaml'), 'utf8')).toMatch(/exact: .*# plenum: http/)
   })
 
-  it('writes only the fields and keys that an edit changed, and sync leaves the rest alone', async () => {
+  it('writes only the fields and keys that an edit changed, and an import leaves the rest alone', async () => {
     const extra = (more: object) => JSON.stringify({ region: 'eu', tls: { mode: 'on' }, ...more })
     await post('yawl', { host: 'dock', password: FIRST, extra: extra({ old: 1 }) })
     await set('yawl', 'password', SECOND)
@@ -124,7 +122,6 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
       extra: { region: 'us', note: 'kept', tls: { mode: 'off', ca: 'added' } },
     }
     expect(await stored('yawl')).toEqual({ conn_type: 'http', ...merged })
-    await sync('yawl')
     await hub.attempt(['import', 'airflow-db', '--airflow-home', home, '--only', 'yawl', '--project', 'shop', '--yes'])
     expect(await stored('yawl')).toEqual({ conn_type: 'http', ...merged })
   })
@@ -150,14 +147,12 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect([await stored('owned'), await stored('foreign')]).toMatchObject([{ host: 'declared' }, { host: 'vault' }])
   })
 
-  it("leaves the CLI's rows to sync, and deletes only an entry that the row created", async () => {
+  it("does not copy the CLI's rows, and deletes only an entry that the row created", async () => {
     await addRow('skiff', 'row')
     expect(await ids()).not.toContain('skiff')
     await hub.plenum('import', 'airflow-db', '--airflow-home', home, '--only', 'skiff', '--project', 'shop', '--yes')
     await set('skiff', 'password', SECOND)
-    await sync('skiff')
     expect(await patch('skiff', { host: 'typed' })).toEqual(SAVED)
-    await sync('skiff')
     expect(await remove('skiff')).toEqual(SAVED)
     expect(await stored('skiff')).toEqual({ conn_type: 'http', host: 'typed', password: SECOND })
 

@@ -111,7 +111,6 @@ projects:
     post: (id: string, fields = {}) => send('POST', 'connections', connection(id, fields)),
     patch: (id: string, fields = {}) => send('PATCH', `connections/${id}`, connection(id, fields)),
     remove: (id: string) => send('DELETE', `connections/${id}`),
-    sync: (id: string) => hub.attempt(['sync', '--once', '--airflow-home', home, '--only', id, '--trust']),
     set(id: string, field: string, value: string) {
       writeFileSync(join(hub.folder, 'value'), value)
       return hub.plenum('set', id, field, '--from-file', join(hub.folder, 'value'), '--yes')

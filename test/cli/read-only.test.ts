@@ -4,7 +4,6 @@ import { type AddressInfo, createServer, type Server } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { goodPlace, newPlace, type Place, plenum, useGoodPlace, work } from '../support/hub-place.helper.ts'
-import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 
 useGoodPlace()
 
@@ -17,7 +16,6 @@ beforeAll(async () => {
   taken = String((other.address() as AddressInfo).port)
 })
 afterAll(async () => {
-  endWriters()
   await new Promise((resolve) => other.close(resolve))
 })
 
@@ -43,19 +41,6 @@ describe('without a store', () => {
     expect((await plenum(place, [...args, '--port', taken])).stderr).toMatch(said)
     expect(filesOf(place)).toEqual(before)
     expect(existsSync(place.run)).toBe(false)
-  })
-
-  it('sync --dry-run does not create one', async () => {
-    const place = newPlace()
-    const { options } = await sqliteTables(work)
-    const before = filesOf(place)
-    const ran = await plenum(place, ['sync', ...options, '--dry-run', '--port', taken])
-    // The command fails because Vault has no mount to sync into yet.
-    expect([ran.status, ran.stderr]).toEqual([
-      1,
-      expect.stringContaining('run `plenum apply` to create the KV version 2 mount'),
-    ])
-    expect(filesOf(place)).toEqual(before)
   })
 
   it('import --dry-run writes no plenum.yaml either', async () => {

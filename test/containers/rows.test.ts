@@ -112,32 +112,6 @@ it('deletes a row whose value Vault has replaced, but not one that was edited in
   expect(await keys()).toBe('edited')
 })
 
-it('syncs through the containers, waits while they are stopped, and follows new ones', async () => {
-  const sync = 'plenum sync --compose . --only synced'
-  const value = () => output('plenum show synced --reveal value')
-  const hidden = async () => (await plenum('plenum verify')).checks.filter(({ message }) => message.includes('differ'))
-  await sql("INSERT INTO variable (key, val) VALUES ('synced', 'first')")
-  await user.run(`${sync} --once`)
-  expect(await value()).toContain('first')
-  expect(await hidden()).toMatchObject([{ state: 'warning', subject: 'variable:edited' }])
-
-  const pid = await output(`${sync} --listen none >~/sync.log 2>&1 & echo $!`)
-  onTestFinished(() => user.run(`! kill -0 ${pid} || kill ${pid}`))
-  const PATIENT = { timeout: 120_000, interval: 500 }
-  await expect.poll(() => output('cat ~/sync.log'), PATIENT).toContain('watching')
-  await user.run('docker compose down -t 0')
-  await expect.poll(() => output('cat ~/sync.log'), PATIENT).toContain('retrying')
-  expect(await output('docker compose ps -aq')).toBe('')
-  await start()
-  await sql("UPDATE variable SET val = 'second' WHERE key = 'synced'")
-  await expect.poll(value, PATIENT).toContain('second')
-
-  const serve = (from: string, to: string) => user.run(`sed -i 's/"${from}"/"${to}"/' .plenum/compose/served.json`)
-  await serve('dev', 'prod')
-  onTestFinished(() => serve('prod', 'dev'))
-  await expect.poll(() => output('cat ~/sync.log'), PATIENT).toContain('cannot be synced to dev')
-})
-
 it('restores the current value into a database that was reset, and leaves nothing running', async () => {
   await user.run('plenum down; docker compose down -v -t 0; plenum adopt --undo --yes')
   expect(await output('docker compose ps -aq')).toBe('')

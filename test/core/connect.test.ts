@@ -25,8 +25,6 @@ import { retireCredentials } from '../../src/features/credentials/retire.ts'
 import { explainLookUp } from '../../src/features/entries/why.ts'
 import { bringUpThere } from '../../src/features/lifecycle/up.ts'
 import { Monitor } from '../../src/features/monitor/monitor.ts'
-import { followDatabase, syncOnce } from '../../src/features/sync/sync.ts'
-import { undeleteSynced } from '../../src/features/sync/undelete.ts'
 import { withLogin } from '../../src/features/ui/login.ts'
 import { accessOf, roleOf } from '../../src/hub/index.ts'
 import {
@@ -42,7 +40,6 @@ import {
 } from '../../src/api/index.ts'
 import { startTestServer } from '../../src/api/testing.ts'
 import { lookupSelf, openSecrets, sensitive } from '../../src/vault/index.ts'
-import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { field, openTarget } from '../support/target.helper.ts'
 import { withEveryLogin } from '../support/every-login.helper.ts'
 
@@ -82,7 +79,7 @@ async function forward(to) {
   return forwarder
 }
 
-let target, stranger, declared, second, unrelated, database
+let target, stranger, declared, second, unrelated
 /** `original` is a hub with credentials issued by `plenum up`. Each test gets a copy of it in `folder`. */
 let original, folder, name
 /** The environment variables for the login that plenum.yaml declares. */
@@ -136,11 +133,7 @@ function expectNothingSent({ received }, secrets = storedSecrets()) {
 }
 
 beforeAll(async () => {
-  ;[target, stranger, database] = await Promise.all([
-    openTarget(),
-    startTestServer({ mount: null, audit: false }),
-    sqliteTables(work),
-  ])
+  ;[target, stranger] = await Promise.all([openTarget(), startTestServer({ mount: null, audit: false })])
   ;[declared, second, unrelated] = await Promise.all([target, target, stranger].map(({ address }) => forward(address)))
   name = target.unique('connect')
   folder = original = join(work, 'original')
@@ -184,23 +177,9 @@ beforeEach(() => {
 })
 
 afterAll(async () => {
-  endWriters()
   for (const one of [declared, second, unrelated]) one.close()
   await Promise.all([target.close(), stranger.close()])
   rmSync(work, { recursive: true, force: true })
-})
-
-const syncCall = (hub) => ({
-  ...HOW,
-  options: {
-    hub: folder,
-    environment: 'prod',
-    processEnv: hub.env.all(),
-    airflowHome: database.options[1],
-    onConflict: 'report',
-  },
-  onOutcome: () => undefined,
-  onEvent: () => undefined,
 })
 
 async function using(client, use) {
@@ -218,18 +197,6 @@ function throwIf(problems) {
 /** Each row has an operation, the role that it logs in as, and a function that runs it and rejects on failure. */
 const OPERATIONS = [
   ['verify', 'airflow', async (hub) => expect(isVerified(await verifyOpenHub(hub, HOW))).toBe(true)],
-  ['sync --once', 'sync', (hub) => syncOnce(hub, syncCall(hub))],
-  [
-    'sync',
-    'sync',
-    (hub) => {
-      const stop = new AbortController()
-      const onStart = async () => async () => undefined
-      const call = { ...syncCall(hub), intervalMs: 1000, signal: stop.signal, onStart, onEvent: () => stop.abort() }
-      return followDatabase(hub, call)
-    },
-  ],
-  ['sync undelete', 'declared', (hub) => undeleteSynced(hub, { ...HOW, pass: 'last', isDryRun: false })],
   [
     'why',
     'airflow',
@@ -325,13 +292,12 @@ describe('with no recorded cluster ID and an unreachable declared address', () =
     declared.isDown = true
   })
 
-  it('keeps verify, sync and the declared login working at another address, as after an upgrade', async () => {
+  it('keeps verify and the declared login working at another address, as after an upgrade', async () => {
     expect(await verify({ VAULT_ADDR: second.address })).toBe(true)
     const hub = open({ VAULT_ADDR: second.address })
-    await using(connect(hub, { as: 'sync', endpoint: await endpointOf(hub) }), lookupSelf)
     await planHub(hub, HOW)
-    const sent = [secretIdOf('airflow'), secretIdOf('sync'), login.HUB_SECRET_ID]
-    expect(sent.map((secret) => second.received.includes(secret))).toEqual([true, true, true])
+    const sent = [secretIdOf('airflow'), login.HUB_SECRET_ID]
+    expect(sent.map((secret) => second.received.includes(secret))).toEqual([true, true])
   })
 
   it("does not log in as a timer's role even at the right server, and explains how to confirm it", async () => {
@@ -368,21 +334,21 @@ describe('with no recorded cluster ID and an unreachable declared address', () =
 })
 
 describe('the server identity check', () => {
-  const asSync = async (variables) => {
+  const asJob = async (variables) => {
     const hub = open(variables)
-    const client = connect(hub, { as: 'sync', endpoint: await endpointOf(hub) })
+    const client = connect(hub, { as: 'backup', endpoint: await endpointOf(hub) })
     onTestFinished(() => client.close())
     return client
   }
 
   it('makes no request at a declared address', async () => {
-    await lookupSelf(await asSync({ VAULT_ADDR: `${declared.address}/` }))
+    await lookupSelf(await asJob({ VAULT_ADDR: `${declared.address}/` }))
     expect(declared.received).not.toContain('sys/seal-status')
   })
 
   it('requests the cluster ID outside the namespace', async () => {
     declared.isDown = true
-    const refusedAt = await lookupSelf(await asSync({ VAULT_ADDR: second.address, VAULT_NAMESPACE: 'none' })).then(
+    const refusedAt = await lookupSelf(await asJob({ VAULT_ADDR: second.address, VAULT_NAMESPACE: 'none' })).then(
       () => undefined,
       ({ path }) => path,
     )
@@ -395,12 +361,12 @@ describe('the server identity check', () => {
   it('runs again before each login, so a port that now points elsewhere gets no secret ID', async () => {
     const port = await forward(target.address)
     onTestFinished(() => port.close())
-    const client = await asSync({ VAULT_ADDR: port.address, VAULT_MAX_RETRIES: '2' })
+    const client = await asJob({ VAULT_ADDR: port.address, VAULT_MAX_RETRIES: '2' })
     await lookupSelf(client)
     port.redirect(stranger.address)
     port.received = ''
     await expect(lookupSelf(client)).rejects.toThrow(OTHER_VAULT)
-    expect(port.received.includes(secretIdOf('sync'))).toBe(false)
+    expect(port.received.includes(secretIdOf('backup'))).toBe(false)
   })
 
   it('reports a sealed server as sealed, and sends it no credentials', async () => {
@@ -409,7 +375,7 @@ describe('the server identity check', () => {
     onTestFinished(() => sealed.close())
     onTestFinished(() => port.close())
     await sealed.client.request('POST', 'sys/seal')
-    await expect(lookupSelf(await asSync({ VAULT_ADDR: port.address }))).rejects.toMatchObject({ code: 'vault-sealed' })
+    await expect(lookupSelf(await asJob({ VAULT_ADDR: port.address }))).rejects.toMatchObject({ code: 'vault-sealed' })
     expectNothingSent(port)
   })
 
@@ -470,7 +436,7 @@ describe('the server identity check', () => {
     await once(gateway.listen(0, '127.0.0.1'), 'listening')
     const port = await forward(`http://127.0.0.1:${gateway.address().port}`)
     onTestFinished(() => void [port, gateway].map((one) => one.close()))
-    await expect(lookupSelf(await asSync({ VAULT_ADDR: port.address }))).rejects.toThrow(UNKNOWN_VAULT)
+    await expect(lookupSelf(await asJob({ VAULT_ADDR: port.address }))).rejects.toThrow(UNKNOWN_VAULT)
     expectNothingSent(port)
   })
 
@@ -522,7 +488,6 @@ describe('the server identity check', () => {
 describe('the login order', () => {
   const ORDER = {
     operator: ['VAULT_TOKEN', 'session', 'declared'],
-    sync: ['VAULT_TOKEN', 'own', 'session', 'declared'],
     backup: ['VAULT_TOKEN', 'own', 'session', 'declared'],
     renew: ['VAULT_TOKEN', 'session', 'own', 'declared'],
     monitor: ['own', 'VAULT_TOKEN', 'session', 'declared'],
@@ -573,9 +538,9 @@ it('shows no environment variable when a hub is printed or serialised', () => {
   expect(JSON.stringify(hub) + inspect(hub, { depth: null, showHidden: true })).not.toContain('planted-token')
 })
 
-it.each(['airflow', 'sync'])('explains how to replace the rejected credentials of %s', async (kind) => {
+it.each(['airflow', 'backup'])('explains how to replace the rejected credentials of %s', async (kind) => {
   const hub = open({ TMPDIR: folder })
-  const as = kind === 'sync' ? kind : roleOf(accessOf(hub.hub, hub.target), { kind })
+  const as = kind === 'backup' ? kind : roleOf(accessOf(hub.hub, hub.target), { kind })
   writeFileSync(credentials(kind, 'secret_id'), target.unique('unknown'))
   await expect(using(connect(hub, { as, endpoint: await endpointOf(hub) }), lookupSelf)).rejects.toMatchObject({
     hint: expect.stringMatching(`prod/${kind} no longer work: run .plenum credentials renew -e prod`),

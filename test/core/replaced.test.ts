@@ -225,7 +225,7 @@ describe('a revoked secret', () => {
     const may = (role, path) => hub.mayRead(role, `plenum/${hub.name}/revoked/${path}`)
     for (const role of ['ci-yard', 'team-shop', 'project-shop', 'airflow-shared'])
       expect([role, await may(role, 'airflow/shop'), await may(role, 'secrets/shop')]).toEqual([role, false, false])
-    expect([await may('sync', 'airflow/shop'), await may('sync', 'secrets/shop')]).toEqual([true, false])
+    expect(await may('ci-shop', 'airflow/shop')).toBe(true)
   })
 
   it("cannot be probed by a team that marks its entry as renamed from another team's", async () => {

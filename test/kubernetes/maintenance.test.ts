@@ -106,7 +106,6 @@ it.for<[string, Parameters<typeof declare>[0]]>([
   ['did you mean storage', (one) => (one.kubernetes.storag = '1Gi')],
   ['test_every: 0', (one) => delete one.kubernetes.server_image],
   ['retire_after', (one) => delete one.retire_after],
-  ['maintenance.sync', (one) => (one.sync = true)],
   ['read-only', (one) => (one.backup.to = '/hub/backups')],
   ['is a private key', (one) => (one.backup.recipients = ['a.key'])],
   ['airflow_auth', (_, target) => delete target.airflow_auth],

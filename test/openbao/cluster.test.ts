@@ -50,12 +50,13 @@ async function run(...args: string[]): Promise<string> {
   return stdout + stderr
 }
 
-const sync = (): Promise<string> => run('sync', ...airflow.options, '--once')
+const importRows = (...more: string[]): Promise<string> =>
+  run('import', 'airflow-db', ...airflow.options, '--yes', ...more)
 
-it('the first up and the first sync read their own writes', async () => {
+it('the first up and the first import read their own writes', async () => {
   await run('up', '--yes')
   await airflow.setVariable('x', 'planted')
-  await sync()
+  await importRows()
   expect(await run('verify')).not.toContain('planted')
 })
 
@@ -63,14 +64,6 @@ it.each([
   ['apply', 60, () => (declare(200), run('apply', '--yes'))],
   ['up', 60, () => (declare(400), run('up', '--yes'))],
   ['verify', 60, () => run('verify')],
-  [
-    'sync',
-    60,
-    async () => {
-      for (let one = 0; one < 100; one += 1) await airflow.setVariable(`y${one}`, 'planted')
-      return sync()
-    },
-  ],
   [
     'import',
     60,
@@ -117,7 +110,7 @@ it('reads its own writes from standbys that lag without indicating it', async ()
       const own = newPlace().hub
       writeFileSync(join(own, 'plenum.yaml'), text.replace('hub: balanced', `hub: ${hub}\nvault: { mount: ${hub} }`))
       await run('up', '--yes', '--hub', own)
-      await run('sync', ...airflow.options, '--once', '--hub', own)
+      await importRows('--hub', own)
       expect(await run('plan', '--hub', own)).toMatch(/no changes|nothing/i)
     }),
   )

@@ -2,7 +2,7 @@
  * Kills the leader of three nodes in the middle of a command. `npm run soak -- failover` kills it at more points, and
  * also runs HashiCorp Vault.
  */
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parseDocument } from 'yaml'
@@ -12,7 +12,6 @@ import { clusterStatus } from '../../src/features/cluster/keys/status.ts'
 import { unsealCluster } from '../../src/features/cluster/keys/unseal.ts'
 import { readSecret } from '../../src/vault/index.ts'
 import { freePort } from '../ports.helper.ts'
-import { type AirflowTables, endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
@@ -22,18 +21,15 @@ const SOAK = process.env['PLENUM_TEST_FAILOVER']
 const IS_VAULT = SOAK === 'vault'
 const acknowledged = new Map<string, string>()
 let c: KeyedCluster
-let tables: AirflowTables
 
 beforeAll(async () => {
   c = await keyedCluster(3, IS_VAULT ? { server: 'vault', seal: 'shamir' } : {})
-  tables = await sqliteTables(mkdtempSync(c.at('airflow-')))
   await initCluster(c.hub, c.how())
   await hardenCluster(c.hub, c.how())
   declare(['environments', 'dev'], { vault: 'embedded' })
   await withEveryLogin(c.at('.'), 'prod', () => plenum('up -e prod --yes'))
 })
 afterAll(async () => {
-  endWriters()
   await plenum('down -e dev')
   await c.stop()
 })
@@ -76,10 +72,6 @@ const COMMANDS = {
     writeFileSync(c.at('old.env'), lines.join(''))
     return 'import env-file old.env -e prod --yes'
   },
-  async sync() {
-    for (const [id, value] of fresh()) await tables.setVariable(id, value)
-    return `sync -e prod --once ${tables.options.join(' ')}`
-  },
   verify: async () => 'verify -e prod',
   backup: async () =>
     `backup -e prod --to backups --recipient a.pub --prove${IS_VAULT ? ' --identity a.key --identity b.key' : ''}`,
@@ -93,13 +85,12 @@ const WRITE = 'create|update|patch'
 
 const MOMENTS = [
   ['apply', 'writes a value', request(WRITE, DATA)],
-  ['sync', 'writes a mark', request(WRITE, MARKS)],
+  ['import', 'writes a mark', request(WRITE, MARKS)],
   ['backup', 'begins', request(WRITE, 'secret/data/plenum/keys/backup')],
   ['apply', 'writes a mark', request(WRITE, MARKS)],
   ['promote', 'writes a value', request(WRITE, DATA)],
   ['promote', 'writes a mark', request(WRITE, MARKS)],
   ['import', 'writes a value', request(WRITE, DATA)],
-  ['sync', 'writes a value', request(WRITE, DATA)],
   ['verify', 'reads', request('read', DATA)],
   ['backup', 'proves', request('read', MARKS)],
 ] as const

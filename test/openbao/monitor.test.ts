@@ -33,12 +33,9 @@ import files from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { DEPLOYMENT_VARIABLE } from '../../src/hub/access/job-account.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
-import { startTestServer } from '../../src/api/testing.ts'
 import * as vault from '../../src/vault/index.ts'
 import { startChild } from '../airflow/child.helper.ts'
 import { PLENUM_MAIN } from '../support/plenum.helper.ts'
-import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
-import { endAll, SyncHub } from '../support/sync-place.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
@@ -52,10 +49,6 @@ const PATIENT = { timeout: 60_000, interval: 200 }
 const scenes: { metrics: string; firing: Pick<Firing, 'name' | 'severity' | 'labels'>[] }[] = []
 let c: KeyedCluster
 let hub: OpenHub
-let server: Awaited<ReturnType<typeof startTestServer>>
-let synced: SyncHub
-let tables: Awaited<ReturnType<typeof sqliteTables>>
-let syncPort: number
 
 const held = (path: string): string => c.at(`.plenum/credentials/prod/${path}`)
 const as = (role: string, secretId = readFileSync(held(`${role}/secret_id`), 'utf8')) =>
@@ -78,8 +71,6 @@ const apply = () => applyHub(hub, { ...c.how(), overwrite: true, approve: async 
 const watch = (more: Partial<MonitorOptions> = {}, watched = hub) =>
   new Monitor(watched, { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal, ...more })
 
-const watchSync = () =>
-  watch({ skip: MONITOR_CHECKS.filter((name) => name !== 'sync'), syncUrl: `http://127.0.0.1:${syncPort}` })
 const lacks = (name: string): boolean => spawnSync(name, ['--version']).status !== 0
 
 function launch(command: string, ...args: string[]) {
@@ -108,17 +99,10 @@ beforeAll(async () => {
   await withEveryLogin(c.at('.'), 'prod', () => hardenCluster(hub, c.how()), ['backup', 'monitor', 'renew'])
   await apply()
   writeMonitoringFiles(hub, { mailTo: 'ops@example.com', smtp: 'localhost:25', runbook: '{{', observer: silent })
-  server = await startTestServer({ mount: null })
-  const { address, rootToken, client } = server
-  synced = new SyncHub({ target: { address, client, token: rootToken.reveal(), unique: String } })
 })
 afterEach(() => void vi.useRealTimers())
 afterAll(async () => {
   await c.stop()
-  endAll()
-  endWriters()
-  synced.remove()
-  await server.close()
 })
 
 it('alerts until the first backup and access review are done', async () => {
@@ -280,16 +264,6 @@ it('detects an entry that Vault will delete', async () => {
   expect(await look()).toEqual([])
 })
 
-it('detects that sync is unavailable', async () => {
-  await synced.apply()
-  tables = await sqliteTables(c.at('.'))
-  syncPort = await freePort()
-  const monitor = watchSync()
-  expect(await look(monitor)).toEqual(['CheckFailed sync'])
-  await synced.start(tables, '--listen', String(syncPort)).untilSaid(/watching for changes/)
-  await expect.poll(() => look(monitor), PATIENT).toEqual([])
-})
-
 function declare(path: readonly string[], settings: object): OpenHub {
   const text = readFileSync(hub.hub.file, 'utf8')
   onTestFinished(() => writeFileSync(hub.hub.file, text))
@@ -356,18 +330,7 @@ it('is scraped by Prometheus, which fires an alert, fills every panel, and notic
   }
   writeFileSync(c.at('prometheus.yml'), JSON.stringify(config))
   launch('prometheus', '--config.file=prometheus.yml', '--storage.tsdb.path=tsdb', `--web.listen-address=${prometheus}`)
-  const call = [
-    PLENUM_MAIN,
-    'monitor',
-    '-e',
-    'prod',
-    '--listen',
-    target,
-    '--sync',
-    String(syncPort),
-    '--interval',
-    '2s',
-  ]
+  const call = [PLENUM_MAIN, 'monitor', '-e', 'prod', '--listen', target, '--interval', '2s']
   const monitor = launch(process.execPath, ...call)
   await expect.poll(() => monitor.said(), PATIENT).toContain('PlenumDatabaseFallback')
   const second = launch(process.execPath, ...call)
@@ -393,16 +356,6 @@ it('is scraped by Prometheus, which fires an alert, fills every panel, and notic
   await expect.poll(down, PATIENT).toBe(0)
   expect(await monitor.stop()).toBe(0)
   await expect.poll(down, PATIENT).toBe(1)
-})
-
-it('detects that sync cannot write, and keeps that alert after sync stops', async () => {
-  const monitor = watchSync()
-  await server.client.request('PUT', 'sys/seal')
-  await tables.setVariable('x', 'one')
-  await expect.poll(() => look(monitor), PATIENT).toEqual(['SyncFailing'])
-  endAll()
-  await expect.poll(() => look(monitor), PATIENT).toContain('CheckFailed sync')
-  expect(await look(monitor)).toContain('SyncFailing')
 })
 
 it('detects a restore that has not reapplied the revocations', async () => {

@@ -20,12 +20,6 @@ import { startTestServer, type TestServer } from '../../src/api/testing.ts'
 import { configureAirflow } from '../../src/features/lifecycle/airflow-config.ts'
 import { bringDown } from '../../src/features/lifecycle/down.ts'
 import { bringUpThere, placeToBringUp } from '../../src/features/lifecycle/up.ts'
-import { followDatabase, syncOnce } from '../../src/features/sync/sync.ts'
-import { undeleteSynced } from '../../src/features/sync/undelete.ts'
-import { useDatabasePlaces, variable, journalPlace } from '../support/airflow-places.helper.ts'
-import { createTables, insert } from '../support/airflow-tables.helper.ts'
-
-useDatabasePlaces()
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-library-'))
@@ -82,36 +76,6 @@ it('each operation reports events, requests approval and returns a result withou
   expect(checked.outcome?.proof).toMatchObject([{ outcome: { kind: 'missing' } }])
   const { outcome } = await importSource({ ...source, options, approve: yes })
   expect(outcome?.proof.map(({ id, outcome: one }) => [id, one.kind])).toEqual([['desk', 'equal']])
-
-  const whole = openHub(options, observer, 'unchecked')
-  const rows = [variable(1, { key: 'rate', val: 'planted-rate' })]
-  const dsn = await journalPlace.make(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
-  const syncing = { ...options, dsn, holding: 'unassigned', onConflict: 'report' } as const
-  const pass = await syncOnce(whole, {
-    options: syncing,
-    onOutcome: () => undefined,
-    onEvent: () => undefined,
-    observer,
-    signal,
-  })
-  expect(pass.outcomes.map(([address]) => address)).toContain('variable:rate')
-  const deleted = { pass: 'last', isDryRun: true, approve: no, observer, signal }
-  expect(await undeleteSynced(whole, deleted)).toEqual({ passes: [], chosen: [], isDone: false })
-
-  const firstPass = new AbortController()
-  const onEnd = vi.fn(async () => undefined)
-  await followDatabase(whole, {
-    options: syncing,
-    intervalMs: 1000,
-    onStart: async () => onEnd,
-    onOutcome: () => undefined,
-    onEvent({ kind }) {
-      if (kind === 'pass') firstPass.abort()
-    },
-    observer,
-    signal: firstPass.signal,
-  })
-  expect(onEnd).toHaveBeenCalledOnce()
 
   expect(written.flatMap((one) => one.mock.calls)).toEqual([])
   expect(new Set(events.map(({ kind }) => kind))).toContain('planned')

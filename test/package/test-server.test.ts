@@ -196,7 +196,7 @@ describe('a hub in a test server', () => {
     await expect(readSecret(airflow, 'secret', 'projects/any')).rejects.toMatchObject({ code: 'vault-denied' })
     await expect(server.clientFor('project-none')).rejects.toMatchObject({
       code: 'testing-role',
-      message: expect.stringContaining('airflow, ci, sync, operator'),
+      message: expect.stringContaining('airflow, ci, operator'),
     })
     await using bare = await startTestServer()
     await expect(bare.env('airflow')).rejects.toMatchObject({ code: 'testing-role' })

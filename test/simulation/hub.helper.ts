@@ -11,7 +11,7 @@ export const SAME_ID = 'payroll'
 export const CANARY = 'canary-'
 
 /**
- * The secret field of each entry, keyed by the entry's original ID. `reports` is imported, and `crm` comes from sync.
+ * The secret field of each entry, keyed by the entry's original ID. `reports` is imported, and `crm` was saved in Airflow.
  */
 export const SECRET_FIELDS: Readonly<Record<string, string>> = {
   broker: 'password',

@@ -1,10 +1,10 @@
-/** The steps that write values: set, apply, import, sync, promote, rotate and restore. */
+/** The steps that write values: set, apply, import, promote, rotate and restore. */
 import type { Checkout } from './checkout.helper.ts'
 import { entriesOf, type Entry, ROTATED, SECRET_FIELDS, secretAt, VARIABLES } from './hub.helper.ts'
 import type { Oracle } from './invariants.helper.ts'
 import { isHalfMoved, type Orders, secretsIn, servedIn, textOf } from './model.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
-import { type Environment, IMPORT, legacyFile, type Ran, SYNC } from './world.helper.ts'
+import { type Environment, IMPORT, legacyFile, type Ran } from './world.helper.ts'
 
 /**
  * The entries that steps choose from. `set` and `restore` do not update the provider, so they break the login of a
@@ -239,24 +239,6 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
           reverts: flag === '' ? [] : ['reports'],
           unfinished: ({ status }) => (flag === '' && status !== 0 ? [] : lacking(oracle, 'prod', reports, value())),
         },
-      ]
-    },
-  },
-
-  sync: {
-    weight: 4,
-    writes: 3,
-    onHost: true,
-    plan({ at, world, choose, newSecret, note }) {
-      if (choose([true, true, false])) {
-        world.saveInAirflow(newSecret('crm'))
-        note(`somebody saves the password ${newSecret('crm')} for crm in Airflow's UI`)
-      }
-      const airflowWins = choose([false, false, false, true])
-      const line = airflowWins ? `${SYNC} --on-conflict airflow-wins` : SYNC
-      const orders: Orders = (name, secret) => name === 'crm' && secret === world.savedInAirflow
-      return [
-        { at, line, orders, reverts: airflowWins ? ['crm'] : [], unfinished: airflowWins ? mustSucceed : () => [] },
       ]
     },
   },

@@ -1,5 +1,5 @@
 /**
- * Everything around the hub: two Vaults, the checkouts, the pipeline's settings, Airflow's database, the provider and the
+ * Everything around the hub: two Vaults, the checkouts, the pipeline's settings, the provider and the
  * clock. Alice's machine also runs the timers and the health commands.
  */
 import { randomBytes } from 'node:crypto'
@@ -8,10 +8,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable, Writable } from 'node:stream'
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
-import { DatabaseSync } from 'node:sqlite'
 import { vi } from 'vitest'
 import { run } from '../../src/cli/run.ts'
-import { createTables, makeKey } from '../support/airflow-tables.helper.ts'
+import { marksOf } from '../../src/hub/index.ts'
 import type { RunningDatabase } from '../support/postgres.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
 import { Checkout, type Repository } from './checkout.helper.ts'
@@ -56,7 +55,7 @@ export interface Credential {
 }
 
 const START = Date.UTC(2031, 0, 6)
-const FERNET_KEY = makeKey()
+const ROW_MARKS = { 'plenum-version': '1', 'sync-version': '1', 'sync-digest': 'a'.repeat(64) }
 
 export class World {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'plenum-simulation-'))
@@ -78,8 +77,6 @@ export class World {
   readonly laptop: Clone
   /** A human-readable log of what happened. */
   readonly log: string[] = []
-  /** The password of `crm` in Airflow's database. */
-  savedInAirflow = ''
   readonly #network: Network
 
   private constructor(dev: Vault, prod: Vault, real: RealServers | undefined) {
@@ -120,8 +117,6 @@ export class World {
     writeFileSync(join(this.folder, 'backup.pub'), await identityToRecipient(key))
     writeFileSync(join(this.folder, 'shares'), this.vaults.prod.share ?? '', { mode: 0o600 })
     mkdirSync(join(this.folder, 'backups'), { mode: 0o700 })
-    this.#sql(createTables('sqlite', '3.3'))
-    this.saveInAirflow(`${CANARY}crm-0`)
 
     const must = async (line: string, input = ''): Promise<void> => {
       const { status, output } = await this.run({ at: alice, line, input, as: 'admin' })
@@ -143,7 +138,7 @@ export class World {
     await must('promote --from dev --to prod --yes --share-secrets')
     await must('up -e prod --yes')
     await must('monitor setup -e prod')
-    await must(SYNC)
+    await this.#saveInAirflow(`${CANARY}crm-0`)
     const contents = await this.vaults.prod.contents(this.hub)
     const entries = entriesOf(alice.declaration)
     await provider.open((name) => contents.get(entries.find((one) => one.name === name)?.path ?? '')?.live ?? {})
@@ -172,8 +167,6 @@ export class World {
         XDG_CONFIG_HOME: join(at.folder, '.config'),
         PLENUM_VAULT: PROGRAMS.vault,
         VAULT_MAX_RETRIES: '0',
-        AIRFLOW__CORE__FERNET_KEY: FERNET_KEY,
-        PLENUM_IMPORT_DSN: `sqlite:///${join(this.folder, 'airflow.db')}`,
         ...(env ?? { DEV_TOKEN: await token(this.vaults.dev), PROD_TOKEN: await token(this.vaults.prod) }),
       },
       stdin: Readable.from([Buffer.from(input)], { objectMode: false }),
@@ -243,13 +236,6 @@ export class World {
     return undefined
   }
 
-  /** Saves the connection `crm` as Airflow's UI does. */
-  saveInAirflow(password: string): void {
-    this.savedInAirflow = password
-    this.#sql(`INSERT OR REPLACE INTO connection (id, conn_id, conn_type, host, password, is_encrypted, is_extra_encrypted)
-      VALUES (1, 'crm', 'http', 'crm.test', '${password}', 0, 0)`)
-  }
-
   async close(): Promise<void> {
     this.#network.close()
     for (const vault of new Set(Object.values(this.vaults))) await vault.close?.()
@@ -257,10 +243,17 @@ export class World {
     rmSync(this.folder, { recursive: true, force: true })
   }
 
-  #sql(statements: string): void {
-    const database = new DatabaseSync(join(this.folder, 'airflow.db'))
-    database.exec(`PRAGMA synchronous = OFF; ${statements}`)
-    database.close()
+  /** Writes the connection `crm`, which plenum.yaml does not declare, as a save of its row in Airflow does. */
+  async #saveInAirflow(password: string): Promise<void> {
+    const path = 'airflow/connections/crm'
+    const marks = {
+      ...marksOf({ hub: this.hub, project: 'analytics', owner: undefined, source: 'sync' }),
+      ...ROW_MARKS,
+    }
+    await this.vaults.prod.request('POST', `${this.hub}/data/${path}`, {
+      data: { conn_type: 'http', host: 'crm.test', password },
+    })
+    await this.vaults.prod.request('POST', `${this.hub}/metadata/${path}`, { custom_metadata: marks })
   }
 }
 
@@ -273,7 +266,6 @@ function unlessStuck(line: string, running: Promise<number>, output: () => strin
 }
 
 export const IMPORT = 'import env-file ./legacy.env --project analytics --yes'
-export const SYNC = 'sync -e prod --once --project analytics'
 
 export function legacyFile(password: string): string {
   return `AIRFLOW_CONN_REPORTS=http://reports:${password}@reports.test\n`

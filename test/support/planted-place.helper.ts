@@ -1,5 +1,5 @@
 /**
- * Shared setup for the tests that search for secrets leaked by import and sync: one folder for the home, temporary
+ * Shared setup for the tests that search for secrets leaked by an import: one folder for the home, temporary
  * files and hubs, a Vault with planted values, and the built CLI. All command output is recorded, and `leaks()`
  * searches everything at the end.
  */

@@ -56,7 +56,7 @@ afterAll(async () => {
 
 it("writes the CA certificate, but not the CA key, to every role's folder", () => {
   const roles = readdirSync(credentials)
-  expect(roles).toEqual(expect.arrayContaining(['airflow', 'ci', 'monitor', 'project-shop', 'sync']))
+  expect(roles).toEqual(expect.arrayContaining(['airflow', 'ci', 'monitor', 'project-shop']))
   for (const role of roles) expect(read(role, 'ca.pem'), role).toBe(String(server.certificate))
 })
 

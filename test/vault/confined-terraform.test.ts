@@ -65,14 +65,14 @@ it('sets up the hub, preserves a revocation, and removes a project', async ({ sk
   await hub.ok('apply --yes')
   await hub.ok('monitor setup')
 
-  hub.execute((await hub.run('revoke role:sync --yes')).stdout)
+  hub.execute((await hub.run('revoke role:airflow --yes')).stdout)
   terraform(`apply -auto-approve ${variables}`)
-  expect(await readPolicy(vault.client, 'plenum-quay-sync')).toContain('revoked by plenum')
+  expect(await readPolicy(vault.client, 'plenum-quay-airflow')).toContain('revoked by plenum')
 
   hub.declare({ yard: YARD }, { more })
   await print()
   terraform(`apply -auto-approve ${variables}`)
   expect(await readRole(vault.client, 'approle', 'plenum-quay-project-a.b')).toBeUndefined()
-  expect(await readPolicy(vault.client, 'plenum-quay-sync')).toContain('revoked by plenum')
+  expect(await readPolicy(vault.client, 'plenum-quay-airflow')).toContain('revoked by plenum')
   await hub.ok('apply --yes')
 })

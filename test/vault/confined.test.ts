@@ -8,7 +8,6 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { withoutRecordRules, withoutRevision } from '../support/earlier-vault.helper.ts'
 import { listPolicies, readPolicy, readRole, writePolicy } from '../../src/vault/index.ts'
-import { endWriters, sqliteTables } from '../support/airflow-edits.helper.ts'
 import { usePlaces, work } from '../support/hub-place.helper.ts'
 import { field, openTarget, type Target } from '../support/target.helper.ts'
 import { ConfinedHub, HOSTILE, hostileLogin } from './confined.helper.ts'
@@ -41,10 +40,9 @@ beforeAll(async () => {
   hub.execute(await hub.ok('admin --offline --with-rotate --with-backup --with-monitor'))
   await hub.signIn()
   await hub.ok('up --yes')
-  await hub.ok('credentials renew ci sync')
+  await hub.ok('credentials renew ci')
 })
 afterAll(async () => {
-  endWriters()
   await vault.close()
 })
 
@@ -75,10 +73,10 @@ describe('the first setup', () => {
   })
 
   it('does not replace a policy that someone else created', async () => {
-    await writePolicy(vault.client, 'plenum-taken-sync', 'path "x" { capabilities = ["read"] }')
+    await writePolicy(vault.client, 'plenum-taken-ci', 'path "x" { capabilities = ["read"] }')
     const other = new ConfinedHub(vault, 'taken').declare({ risk: RISK })
     expect(other.administer('sh', [], await other.ok('admin --offline')).status).toBe(1)
-    expect(await policiesOf('-taken-')).toEqual(['plenum-taken-sync'])
+    expect(await policiesOf('-taken-')).toEqual(['plenum-taken-ci'])
   })
 
   it('stops if its folders contain entries from someone else, until the administrator confirms', async () => {
@@ -165,7 +163,7 @@ describe('a confined token', () => {
     'LIST hubs/metadata/plenum/quay-b',
   ]
 
-  it.each(['operator', 'ci', 'sync', 'airflow', 'project-trading', 'rotate'])(
+  it.each(['operator', 'ci', 'airflow', 'project-trading', 'rotate'])(
     "for %s, which the operator can issue, cannot change policies or read other teams' data",
     async (role) => {
       const token = await hub.loginAs(role, hub.token)
@@ -198,11 +196,6 @@ describe('a confined token', () => {
     ])
       await hub.ok(line)
     expect(await stored('quay/v/signing')).not.toEqual(before)
-
-    const airflow = await sqliteTables(work)
-    await airflow.setVariable('saved', 'in the UI')
-    await hub.ok(`sync ${airflow.options.join(' ')} --once --project saved=trading`, { env: { VAULT_TOKEN: '' } })
-    expect(await stored('quay/v/saved')).toEqual({ value: 'in the UI' })
   })
 
   it('reports that it cannot see lockouts', async () => {
@@ -292,10 +285,10 @@ describe('a change to policies or roles', () => {
   })
 
   it('is detected when a role or an optional policy was changed by hand', async () => {
-    await vault.request('POST', 'auth/approle/role/plenum-quay-sync', { body: { token_ttl: 60 } })
+    await vault.request('POST', 'auth/approle/role/plenum-quay-ci', { body: { token_ttl: 60 } })
     const rules = await readPolicy(vault.client, 'plenum-quay-rotate')
     await writePolicy(vault.client, 'plenum-quay-rotate', `${rules}\npath "x" { capabilities = ["read"] }`)
-    await expectBlocked(/plenum-quay-sync +differs[^]*plenum-quay-rotate +differs/)
+    await expectBlocked(/plenum-quay-ci +differs[^]*plenum-quay-rotate +differs/)
     hub.execute(await hub.ok('admin'))
     expect(await hub.ok('plan --exit-code')).toContain('no changes')
   })
@@ -403,8 +396,8 @@ describe('revoking access', () => {
   })
 
   it('prints commands that revoke only the tokens of a retired secret ID', async () => {
-    const others = await hub.loginAs('sync')
-    const role = 'auth/approle/role/plenum-quay-sync'
+    const others = await hub.loginAs('ci')
+    const role = 'auth/approle/role/plenum-quay-ci'
     const issued = await vault.request('POST', `${role}/secret-id`, { body: { metadata: '{"serial":"ab12"}' } })
     const body = {
       role_id: field(await vault.request('GET', `${role}/role-id`), 'data', 'role_id'),

@@ -121,7 +121,7 @@ it('sends a rejected secret ID only once, however often a supervisor restarts th
   const { hub, seen, address } = await counted()
   const good = held(hub, 'project-shop')
   mkdirSync(dirname(hub.file('monitor', 'role_id')))
-  writeFileSync(hub.file('monitor', 'role_id'), held(hub, 'sync').role_id)
+  writeFileSync(hub.file('monitor', 'role_id'), held(hub, 'ci').role_id)
   for (const role of ['project-shop', 'monitor']) writeFileSync(hub.file(role, 'secret_id'), 'retired')
   const env = { VAULT_TOKEN: '', VAULT_ADDR: address }
   const exec = `exec --restart --credentials ${dirname(hub.file('project-shop', 'role_id'))} -- true`
@@ -154,19 +154,21 @@ it('stops a running service from locking its role, and picks up its new secret I
   await expect.poll(() => secrets.get('api', 'key'), { timeout: 20_000 }).toBe('new')
 })
 
-it('stops sync from locking its role, and picks up its new secret ID immediately', async () => {
+it('stops the monitor from locking its role, and picks up its new secret ID immediately', async () => {
   const { hub, seen } = await counted()
-  const good = held(hub, 'sync')
-  writeFileSync(hub.file('sync', 'secret_id'), 'retired')
+  await plenum(hub, 'monitor setup', { VAULT_TOKEN: hub.target.token })
+  seen.logins = 0
+  const good = held(hub, 'monitor')
+  writeFileSync(hub.file('monitor', 'secret_id'), 'retired')
   vi.stubEnv('STATE_DIRECTORY', hub.folder)
   const open = hub.open()
-  const start = async () => connect(open, { as: 'sync', endpoint: await endpointOf(open), env: {} })
+  const start = async () => connect(open, { as: 'monitor', endpoint: await endpointOf(open), env: {} })
   const clients = [await start(), await start()]
   onTestFinished(async () => void (await Promise.all(clients.map((client) => client.close()))))
   for (const client of [...clients, ...clients]) await expect(lookupSelf(client)).rejects.toMatchObject({ status: 400 })
   expect(seen.logins).toBe(1)
-  writeFileSync(hub.file('sync', 'secret_id'), good.secret_id)
-  for (const client of clients) expect((await lookupSelf(client)).policies).toContain(`plenum-${hub.name}-sync`)
+  writeFileSync(hub.file('monitor', 'secret_id'), good.secret_id)
+  for (const client of clients) expect((await lookupSelf(client)).policies).toContain(`plenum-${hub.name}-monitor`)
 })
 
 it("tries the operator's rejected login only once, however many roles `verify` has to diagnose", async () => {

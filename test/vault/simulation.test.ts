@@ -9,7 +9,7 @@ import { fixedSteps } from '../simulation/step.helper.ts'
 
 const SEED = 21
 /** The steps that depend most on the server, in an order in which each has something to do. */
-const KINDS = ['rotate', 'sync', 'backup', 'set', 'backup restore --entry', 'backup restore']
+const KINDS = ['rotate', 'backup', 'set', 'backup restore --entry', 'backup restore']
 
 it('maintains the invariants on a real Vault', { timeout: 900_000 }, async () => {
   const tally = new Tally()

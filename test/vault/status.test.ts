@@ -63,14 +63,14 @@ it('suggests commands that fix drift, a deletion and a destroyed secret ID', asy
   expect(await status()).toEqual(HEALTHY)
   await hub.write('variables/trading/symbols', { value: 'by hand' })
   await hub.target.request('DELETE', `${hub.name}/data/airflow/variables/analytics/tide`)
-  const body = { secret_id: readFileSync(hub.file('sync', 'secret_id'), 'utf8') }
-  await hub.target.request('POST', `auth/approle/role/plenum-${hub.name}-sync/secret-id/destroy`, { body })
+  const body = { secret_id: readFileSync(hub.file('ci', 'secret_id'), 'utf8') }
+  await hub.target.request('POST', `auth/approle/role/plenum-${hub.name}-ci/secret-id/destroy`, { body })
   expect(await status()).toEqual({
     ...HEALTHY,
     exit: 1,
     entries: expect.stringMatching(/^problem: variable tide is deleted .*`plenum restore tide 1`/),
     drift: expect.stringMatching(/^problem: 1 changed in Vault: symbols; .*`plenum apply --overwrite`/),
-    credentials: 'problem: the secret ID of role sync no longer works; run `plenum credentials renew`',
+    credentials: 'problem: the secret ID of role ci no longer works; run `plenum credentials renew`',
   })
   for (const fix of ['restore tide 1 --yes', 'apply --overwrite --yes', 'credentials renew'])
     expect(await run(fix), fix).toMatchObject({ status: 0 })

@@ -112,7 +112,7 @@ it('serves the hub, does not warn about standbys, and reviews access across a fa
   const logs = NODES.map((name) => `--audit-log cluster/prod/${name}/logs`).join(' ')
   const review = await plenum(`access review --since ${since} ${logs}`)
   expect(review).toContain('0 unproven')
-  expect(review).toMatch(/^unused +plenum-keys-sync/m)
+  expect(review).toMatch(/^unused +plenum-keys-ci/m)
   expect(review).not.toMatch(/^unused +plenum-keys-airflow/m)
 })
 

@@ -195,7 +195,7 @@ it('requests only the visible rows without an index or detailed listing, and all
   await person.sees('<img src=x>')
 })
 
-it('does not hide a manual change from apply, or its own changes from sync', async () => {
+it('does not hide a manual change from apply, or its own changes from an import', async () => {
   await call(dev, `${DATA}/mail`, { data: { conn_type: 'smtp', login: 'by hand', password: CANARY } })
   await call(dev, `${DATA}/moved`, { data: { conn_type: 'smtp' } })
   await call(dev, 'secret/metadata/airflow/connections/moved', {

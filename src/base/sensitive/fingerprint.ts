@@ -19,10 +19,6 @@ export function fingerprintKey(bytes: Buffer = randomBytes(32)): FingerprintKey 
   return new Sensitive(bytes)
 }
 
-export function hmacWith(key: FingerprintKey): ReturnType<typeof createHmac> {
-  return createHmac('sha256', key.reveal())
-}
-
 export function fingerprint(value: Sensitive<Json>, key: FingerprintKey): Fingerprint {
-  return hmacWith(key).update(canonicalJson(value.reveal())).digest('hex') as Fingerprint
+  return createHmac('sha256', key.reveal()).update(canonicalJson(value.reveal())).digest('hex') as Fingerprint
 }

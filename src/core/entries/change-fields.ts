@@ -135,7 +135,7 @@ export async function changeFields(
   // If `isOurs` is true, the new version is labelled as written by Plenum, and later commands may overwrite it.
   // `isOurs` must be false in two cases:
   // - The version includes a change made outside Plenum, which the next apply would silently undo.
-  // - plenum.yaml does not define the entry's values, so the next import or sync could restore the old value.
+  // - plenum.yaml does not define the entry's values, so the next import could restore the old value.
   const isOurs =
     content === undefined ||
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))

@@ -8,7 +8,6 @@ import {
   isMarkedFor,
   isOverridden,
   type Reference,
-  SOURCE,
   URI_FIELD,
 } from '../../hub/index.ts'
 import { isFromUi, wasApplied } from '../../hub/formats/marks.ts'
@@ -74,10 +73,9 @@ export function summaryOf(
   }
 }
 
-export function sourceOf(hub: Hub, { declared, stored }: Entry, field: string): string {
+export function sourceOf(hub: Hub, { declared }: Entry, field: string): string {
   const reference: Reference | undefined = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
-  if (declared === undefined || reference === undefined)
-    return stored?.customMetadata[SOURCE] === 'sync' ? "Airflow's database" : 'Vault'
+  if (declared === undefined || reference === undefined) return 'Vault'
   if (reference.kind !== 'literal') return describeReference(reference, hub)
   if (isOverridden(declared, field)) return `overrides of ${declared.override?.environment}`
   return declared.at.file === hub.file ? 'plenum.yaml' : relative(hub.folder, declared.at.file)

@@ -10,7 +10,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { makePrivateFolder, writeDurably } from '../../base/system/private-files.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
-import { hostRoleName } from '../../hub/access/host-roles.ts'
+import { hostRoleName, purposeOfRole } from '../../hub/access/host-roles.ts'
 import { AUTH_MOUNT } from '../../hub/index.ts'
 import { destroySecretIdByValue, lookupSecretIdAccessor } from '../../vault/approle.ts'
 import { destroySecretId, listSecretIds, lookupSecretId, type SecretIdInfo, serverTime } from '../../vault/index.ts'
@@ -98,7 +98,8 @@ function removeDrafts(files: readonly string[]): void {
 }
 
 async function renewAll(at: Renewal): Promise<RenewedHost> {
-  const { roles } = at.login
+  // An earlier release's invitation may list a role that no longer exists.
+  const roles = at.login.roles.filter(({ short }) => purposeOfRole(short) !== undefined)
   const info = await renewLogin(at)
   const result = { issued: [] as string[], kept: [] as string[], denied: [] as RenewedHost['denied'][number][] }
   for (const role of roles) {

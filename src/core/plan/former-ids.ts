@@ -6,7 +6,7 @@
 import { shellQuote } from '../../airflow/index.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { isCopy, isImportedOrSynced, RENAMED_FROM, SOURCE } from '../../hub/formats/marks.ts'
+import { isCopy, isImportedOrSynced, RENAMED_FROM } from '../../hub/formats/marks.ts'
 import { denialsIn, PROJECT } from '../../hub/index.ts'
 import { addressOf, idOf } from './address.ts'
 import { originalOf } from './placing.ts'
@@ -84,11 +84,6 @@ export function renameVerdict(entry: DesiredEntry, found: Found): 'move' | 'unre
     return refuse(
       `${old.path} belongs to another team or application`,
       `delete its line under \`renamed\`, or ask the hub's operator to run ${handOverCommand(address)}`,
-    )
-  if (old.metadata[SOURCE] === 'sync')
-    return refuse(
-      "it is synced from Airflow's database",
-      'in Airflow, create it with the new ID, then delete the old one',
     )
   if (old.isRotating)
     return refuse('its rotation is unfinished', 'finish the rotation from a checkout that has the former ID')

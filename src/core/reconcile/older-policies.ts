@@ -14,7 +14,7 @@ export async function requireWritablePolicies(
   { client, signal }: ExecuteOptions,
 ): Promise<void> {
   const names = plan.changes.flatMap(({ kind, action, address }) =>
-    kind === 'policy' && action === 'update' ? idOf(address) : [],
+    kind === 'policy' && action !== 'create' ? idOf(address) : [],
   )
   if (names.length === 0 || (await needsUpgrade({ ...open, client, signal })) === false) return
   const pathOf = (name: string): string => `${POLICIES}/${name}`

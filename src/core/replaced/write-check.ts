@@ -10,7 +10,7 @@ import type { RevocationCheck } from '../../vault/kv-mount.ts'
 import { locateInHub, owningFolder } from '../apply/locate.ts'
 import type { RevokedValues } from './revoked.ts'
 
-/** Sync keeps one mount for months, and must notice a new revocation. */
+/** A command that runs for long must notice a new revocation. */
 const MAX_AGE_MS = 10_000
 
 /** `project` owns the entries that plenum.yaml does not declare yet. */

@@ -40,6 +40,8 @@ import { findServed, type Served, serving, withWriterOutside } from './served.ts
 import { loadCachedHub } from './hub-cache.ts'
 import { errorMessage } from '../../base/findings/coded-error.ts'
 import { withDefaultBackend } from './backend-choice.ts'
+import { isServiceCopy } from './service-copy.ts'
+import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
 import { withSettings } from '../../hub/pages.ts'
 
 export * from './find-hub.ts'
@@ -53,7 +55,7 @@ export interface HubOptions extends ProcessEnvOptions, ConsentOptions {
   readonly environment: string
   /** The command that `plenum history` shows for the changes, such as `import vault`. Default: `library`. */
   readonly commandName?: string | undefined
-  /** Set by `plenum upgrade`, which may use the Vault service before an earlier store has moved there. */
+  /** Set by `plenum upgrade`, which may open the forms of earlier releases. */
   readonly isUpgrading?: boolean | undefined
 }
 
@@ -138,6 +140,10 @@ export function openHubText(
   for (const { message: text, ...problem } of result.warnings.map(problemOf))
     observer.tell({ kind: 'warning', text, ...problem })
   if (result.kind === 'errors') throw new ProblemsError(result.errors.map(problemOf))
+  const [removed] = result.hub.removedKeys ?? []
+  // Only a new invitation changes the service's copy, and backups must go on until then.
+  if (removed !== undefined && options.isUpgrading !== true && !isServiceCopy({ hub: result.hub, env }))
+    throw upgradeNeeded(`${removed.keys.join('.')} in ${shown(file)}`, environment)
   const config = configFolder({ env: env.all() })
   const loaded = withSeparateStore(result.hub, config)
   const location = locateStores({ hub: loaded, config })

@@ -1,8 +1,7 @@
 /**
  * Collects the hub files that a CronJob or the maintenance service needs, so that it can run without the hub's folder.
  */
-import { existsSync } from 'node:fs'
-import { join, relative, resolve, sep } from 'node:path'
+import { relative, resolve, sep } from 'node:path'
 import { isAgeRecipient } from '../../base/encryption/encrypt.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { readStoredFile } from '../../base/text/index.ts'
@@ -10,8 +9,6 @@ import type { Hub } from '../../hub/index.ts'
 import { certificatesIn } from '../../airflow/ca-text.ts'
 import { locateVault } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { runPath } from '../runtime/run-folder.ts'
-import { DEPLOYMENT_VARIABLE } from '../../hub/access/job-account.ts'
 import { HUB_FOLDER } from './pod.ts'
 
 /**
@@ -52,13 +49,6 @@ export function serviceSources(sources: HubSources): Record<'declarations' | 'ke
     keys: (target.maintenance?.backup?.recipients ?? []).filter((one) => !isAgeRecipient(one)).map(at),
     scripts: words.map(at).filter((file) => isInside(hub.folder, file) && isScript(file)),
   }
-}
-
-export const hostLoginFile = (hubFolder: string): string => join(runPath(hubFolder), 'host.json')
-
-/** Whether this is the copy of the hub that the maintenance service has on a host or in a pod. */
-export function isServiceCopy({ hub, env }: OpenHub): boolean {
-  return env.get(DEPLOYMENT_VARIABLE) !== undefined || existsSync(hostLoginFile(hub.folder))
 }
 
 export interface CopiedHub {

@@ -10,8 +10,6 @@ export interface Service extends Invocation {
   /** A folder that systemd creates at each start, relative to /run. */
   readonly runtimeFolder?: string | undefined
   readonly port?: number | undefined
-  /** If true, the service starts only if its environment file exists. That file holds the secret variables. */
-  readonly needsVariables?: boolean | undefined
   /** Additional groups of the service's user. */
   readonly groups?: readonly string[] | undefined
   /** The units that start before this one and stop after it. */
@@ -39,7 +37,7 @@ SystemCallErrorNumber=EPERM`
 const TEMPORARY = /^\/(?:var\/)?tmp(?:\/|$)/
 
 export function serviceUnit(service: Service): string {
-  const { name, summary, program, folder, env, isRoot, reads, runtimeFolder, port = 0, needsVariables } = service
+  const { name, summary, program, folder, env, isRoot, reads, runtimeFolder, port = 0 } = service
   // If the service uses any path in a temporary folder, `PrivateTmp` must be off, because it would hide that path.
   const usesTmp = [
     ...program,
@@ -62,7 +60,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=exec
-${unitBody(service, needsVariables)}${lines('SupplementaryGroups', service.groups ?? [])}Restart=on-failure
+${unitBody(service)}${lines('SupplementaryGroups', service.groups ?? [])}Restart=on-failure
 RestartSec=10
 RestartPreventExitStatus=2
 UMask=0077

@@ -103,8 +103,6 @@ export interface ServiceJob
   readonly login?: TimerLogin
   /** Private folders to create in advance, because systemd's sandbox requires them to exist. */
   readonly newFolders?: readonly string[]
-  /** The names of the secret environment variables that the service requires. The user must supply their values. */
-  readonly variables?: readonly string[]
 }
 
 /**
@@ -116,7 +114,6 @@ export function scheduleService(
   hub: OpenHub | undefined,
   {
     login,
-    variables = [],
     newFolders = [],
     preview,
     ...job
@@ -135,7 +132,6 @@ export function scheduleService(
     folder: process.cwd(),
     env: { ...pick(processEnv, INHERITED_SERVICE_VARIABLES), ...dockerVariables(hub), ...proxyVariable(processEnv) },
     reads: [...job.reads, ...named, ...job.program],
-    needsVariables: variables.length > 0,
   }
   const service = withStableProgram(given, processEnv)
   requireSchedulable({ ...service, args: [...job.args, job.summary, ...job.writable] })

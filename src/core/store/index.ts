@@ -11,13 +11,11 @@ export * from './history.ts'
 export { relocate } from './relocate.ts'
 export { requireUnrevoked, revokedFields, withoutRevokedVersions } from './revoked.ts'
 export {
-  recordsPatch,
   remove,
   removeVersions,
   requireUnchanged,
   saveRecords,
   undelete,
-  withDeletionRecord,
   writeMarks,
   writeVersion,
 } from './versions.ts'

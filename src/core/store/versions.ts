@@ -124,7 +124,7 @@ export async function saveRecords(
  * Returns a merge patch that adds the history records to the entry's custom metadata. Records that do not fit are
  * dropped.
  */
-export function recordsPatch(present: CustomMetadata, records: CustomMetadata): Record<string, string | null> {
+function recordsPatch(present: CustomMetadata, records: CustomMetadata): Record<string, string | null> {
   if (Object.keys(records).length === 0) return {}
   return patchBetween(present, withRecordsOf(present, { ...present, ...records }))
 }
@@ -163,7 +163,7 @@ async function announceDeletion(kv: KvMount, now: KvVersion): Promise<void> {
  * Builds the change record for a version that was just deleted. Reads the entry again, because Vault's delete response
  * does not include the deletion time.
  */
-export async function withDeletionRecord(kv: KvMount, path: string, version: number): Promise<KvVersion | undefined> {
+async function withDeletionRecord(kv: KvMount, path: string, version: number): Promise<KvVersion | undefined> {
   const author = await kv.author?.()
   if (author === undefined) return undefined
   const now = await unlessFailed(kv, () => requireUnchanged(kv, { path, version, isLive: false }))

@@ -76,10 +76,14 @@ export function renameEntry(
     if (variable !== undefined) return renameEnvVar(session, { entry: found, variable }, newName, options)
     await requireChangeable(session, found)
     const marks = found.stored?.customMetadata ?? {}
-    if (marks[SOURCE] === 'sync')
-      throw new CommandError('entry-decided-elsewhere', `${titleOf(found)} is synced from Airflow's database`, {
-        hint: 'in Airflow, create it with the new ID, then delete the old one',
-      })
+    if (marks[SOURCE] === 'sync' && session.target.airflowWrites === true)
+      throw new CommandError(
+        'entry-decided-elsewhere',
+        `${titleOf(found)} was saved in Airflow, and has a row in its database`,
+        {
+          hint: 'in Airflow, create it with the new ID, then delete the old one',
+        },
+      )
     const interrupted = interruptedHistory(marks, versionOf(found))
     if (interrupted !== undefined)
       throw new CommandError('entry-unfinished', `${titleOf(found)} cannot be renamed: ${interrupted}`, {

@@ -26,20 +26,16 @@ export { isImported } from './outcome.ts'
 export { planImport } from './plan-and-verify.ts'
 export { databaseOfPod } from './pod-database.ts'
 export { variablesIn } from './readers.ts'
-export { type ProjectOptions, projectRules, selectWith } from './selection.ts'
+export { type ProjectOptions, selectWith } from './selection.ts'
 export {
-  databaseOf,
-  databaseOfSource,
   type DatabaseOptions,
   type DatabaseSource,
   defaultAirflowHome,
   findDatabase,
   openForWriting,
-  openSource,
   readDatabase,
   readLocalSources,
   type ReadSources,
-  throughRunningContainers,
 } from './sources.ts'
 export { removeRecord } from './undo.ts'
 export { otherEnvironmentFiles } from './environment-files.ts'

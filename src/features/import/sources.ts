@@ -30,7 +30,7 @@ import {
 } from '../../sources/read/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { decodeText } from '../../base/text/index.ts'
-import { CONNECT_MS, databaseOfStack, dialService, openInStack } from './compose/database.ts'
+import { CONNECT_MS, databaseOfStack, openInStack } from './compose/database.ts'
 import { containersError, findStack, mayHaveData, type Stack } from './compose/stack.ts'
 import { commandRequest, requireDatabaseConsent } from './database-consent.ts'
 import { bytesOf, diskFilesWith, openText } from './files.ts'
@@ -314,11 +314,6 @@ export async function openForWriting(options: DatabaseOptions, source: DatabaseS
   const target =
     writeDsn === undefined ? source.target : parseDsn(sensitive(writeDsn), schema === undefined ? {} : { schema })
   return openSource(source, { target, access: 'write' })
-}
-
-/** For a command that outlives the containers: each connection finds the running one, and nothing is started. */
-export function throughRunningContainers({ stack, ...source }: DatabaseSource): DatabaseSource {
-  return stack === undefined ? source : { ...source, dial: dialService(stack) }
 }
 
 export function openSource({ stack, dial }: DatabaseSource, options: DriverOptions): Promise<AirflowDatabase> {

@@ -4,6 +4,16 @@ import { rewireChart } from './chart.ts'
 import { moveOwnStore } from './compose/move-store.ts'
 import { rewireCompose } from './compose/rewire.ts'
 import type { Migration } from './migration.ts'
+import { deleteRemovedKeys } from './removed-keys.ts'
+import { deleteSyncRole } from './sync-role.ts'
 import { upgradeVault } from './vault.ts'
 
-export const MIGRATIONS: readonly Migration[] = [moveOwnStore, rewireCompose, rewireChart, upgradeBackend, upgradeVault]
+export const MIGRATIONS: readonly Migration[] = [
+  deleteRemovedKeys,
+  moveOwnStore,
+  rewireCompose,
+  rewireChart,
+  upgradeBackend,
+  deleteSyncRole,
+  upgradeVault,
+]

@@ -10,6 +10,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { askAdministrator } from '../../core/admin/state.ts'
 import { capabilitiesOn } from '../../core/apply/index.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { changePublished } from '../../core/health/published.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import type { Plan } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
@@ -24,6 +25,7 @@ import { silent } from '../../core/runtime/observer.ts'
 import { requireCurrentWiring } from '../../core/runtime/old-wiring.ts'
 import { type OpenHub, openHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import { declarationsDigest } from '../../core/schedule/declarations.ts'
 import { environmentPath } from '../../hub/access/record-rules.ts'
 import { accessOf, isConfined } from '../../hub/index.ts'
 import { planAdminSetup } from '../admin/index.ts'
@@ -54,7 +56,7 @@ export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep
 const linesOf = ({ changes }: Plan): string[] =>
   changes.map(({ action, address }) => `${action} ${address.replace(':', ' ')}`)
 
-function inVault<T>(
+export function inVault<T>(
   hub: OpenHub,
   { observer, signal }: UpgradeContext,
   { readOnly }: { readonly readOnly: boolean },
@@ -119,6 +121,11 @@ function rewrite(session: Session, approved: Plan): Promise<void> {
     await recordEnvironment(session)
     await publishHub(session.hub, session)
     await publishIndexes(session)
+    // A removed key is no longer among the maintenance service's pinned settings.
+    const maintenance = declarationsDigest(session)
+    await changePublished(session, async (stored) =>
+      [undefined, maintenance].includes(stored.maintenance) ? undefined : { maintenance },
+    )
     await changeRecord(ENVIRONMENT_RECORD, session, (owner) => ({ ...owner, revision: REVISION }))
   })
 }

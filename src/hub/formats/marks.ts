@@ -17,6 +17,7 @@ export const WRITTEN_VERSION = 'plenum-version'
  * cases, because Vault may have the only copy of the value.
  */
 export const SOURCE = 'source'
+/** `sync` marks a copy of a row that was saved in Airflow. */
 export type MarkedSource = 'import' | 'sync'
 
 /**
@@ -126,7 +127,7 @@ export function isMarked(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks whether the value came from `plenum import`, `plenum sync` or the web UI. Plenum keeps such an entry even if
+ * Checks whether the value came from `plenum import`, Airflow or the web UI. Plenum keeps such an entry even if
  * plenum.yaml does not declare it, because Vault may have the only copy of the value.
  */
 export function isImportedOrSynced(metadata: CustomMetadata): boolean {
@@ -134,7 +135,7 @@ export function isImportedOrSynced(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks whether `plenum apply` manages the entry's value. False if the value came from an import, a sync, the web UI
+ * Checks whether `plenum apply` manages the entry's value. False if the value came from an import, Airflow, the web UI
  * or another program.
  */
 export function wasApplied(metadata: CustomMetadata): boolean {
@@ -218,19 +219,17 @@ export function copyMarks(hub: string, original: string, version?: number): Cust
   return { [MANAGED_BY]: PLENUM, [HUB]: hub, [COPY_OF]: original, ...written }
 }
 
-/**
- * The metadata keys in which `plenum sync` stores version numbers. See `features/sync/model/record.ts` for their
- * meaning.
- */
+/** The metadata key for the version that the last saved row became. 0 if Vault was ahead of that row. */
 export const SYNC_VERSION = 'sync-version'
+/** Entries may still have these keys from earlier releases, which wrote them before a write or a deletion. */
 export const SYNC_HELD = 'sync-held'
 export const SYNC_CLAIM: RegExp = /^sync-claim-(?<version>[1-9]\d{0,14})-/
 
-/** The metadata key for the digest of the last synced row, and its value after that row was deleted. */
+/** The metadata key for the digest of the last saved row, and its value after that row was deleted. */
 export const SYNC_DIGEST = 'sync-digest'
 export const SYNC_GONE = 'gone'
 
-/** Whether sync, or a save in Airflow, has copied a row to this entry, and has not seen that row deleted. */
+/** Whether a save in Airflow has copied a row to this entry, and has not seen that row deleted. */
 export function followsRow(metadata: CustomMetadata = {}): boolean {
   return (metadata[SYNC_DIGEST] ?? SYNC_GONE) !== SYNC_GONE
 }

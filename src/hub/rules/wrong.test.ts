@@ -60,7 +60,7 @@ const WRONG: readonly Case[] = [
   ['version 2', hub(HEAD.replace('version: 1', 'version: 2')), 'error hub-version at version'],
   [
     'maintenance for the embedded server',
-    hub(`${HEAD}environments: { dev: { vault: embedded, maintenance: { sync: true } } }`),
+    hub(`${HEAD}environments: { dev: { vault: embedded, maintenance: { interval: 1m } } }`),
     'error hub-maintenance at environments.dev.maintenance',
   ],
   [

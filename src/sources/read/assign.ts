@@ -42,14 +42,6 @@ export type Assignment = { readonly project: string } & (
   | { readonly because: 'holding'; readonly candidates: readonly string[] }
 )
 
-/**
- * Checks whether the user assigned this id to a project, either by naming the id or with a pattern. The catch-all
- * pattern `*` does not count, because its purpose is to set a default project.
- */
-export function isExplicitRule(assignment: Assignment): boolean {
-  return 'pattern' in assignment && assignment.pattern !== '*'
-}
-
 /** Assigns an id to a project. `aliases` are other spellings of the id that rules may also match. */
 export type Assigner = (id: string, kind: FoundKind, ...aliases: readonly string[]) => Assignment
 

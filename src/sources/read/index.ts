@@ -10,7 +10,7 @@
 export { createRowReader, readAirflowDatabase, readLookedUp, type RowReader } from './airflow-db/index.ts'
 export { readAirflowExport } from './airflow-export/index.ts'
 export { readAirflowSettings } from './airflow-settings/index.ts'
-export { type Assignment, isExplicitRule, projectAssigner, type ProjectRules } from './assign.ts'
+export { type Assignment, projectAssigner, type ProjectRules } from './assign.ts'
 export { type BuildStep, buildSteps, copiesIn } from './build-steps.ts'
 export { type ChosenVersions, chooseVersions } from './chosen-versions.ts'
 export { codeMountsOf } from './code-mounts.ts'

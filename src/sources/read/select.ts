@@ -88,8 +88,7 @@ class Selector {
     return {
       entries: inOrder(kept).flatMap(entriesOf),
       leftOut: this.#leftOut,
-      duplicates:
-        this.#options.findDuplicates === false ? [] : duplicatesOf([...kept, ...this.#otherNames], this.#options.key),
+      duplicates: duplicatesOf([...kept, ...this.#otherNames], this.#options.key),
       collisions: this.#collisions,
       findings: [...findings.filter(isOurs), ...this.#findings],
       otherFindings: findings.filter((finding) => !isOurs(finding)),

@@ -60,10 +60,6 @@ export interface SelectOptions {
   /** The source that wins if two sources have different values. */
   readonly prefer: SourceKind | undefined
   readonly key: FingerprintKey
-  /**
-   * Whether to detect values that are stored under several names, which requires a digest of every field. Default true.
-   */
-  readonly findDuplicates?: boolean
   /** The entries that plenum.yaml declares, keyed by `kind:id`. */
   readonly declared: ReadonlyMap<string, Declared>
   /**

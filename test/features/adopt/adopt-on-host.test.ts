@@ -4,10 +4,14 @@ import { delimiter, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { BACKEND } from '../../../src/airflow/settings.ts'
+import { silent } from '../../../src/core/runtime/observer.ts'
+import { openHub } from '../../../src/core/runtime/open-hub.ts'
+import { withVault } from '../../../src/core/runtime/with-vault.ts'
 import { adopt, type AdoptOptions } from '../../../src/features/adopt/adopt.ts'
 import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { filesOf, plenumIn, project, SMALL, useProjects, whileUp, work, YES } from '../../support/adopt.helper.ts'
 import { endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
+import { saveRow } from '../../support/saved-row.helper.ts'
 import { storesOf } from '../../support/stores.helper.ts'
 
 useProjects()
@@ -95,7 +99,7 @@ it('accepts a stopped server while no Airflow runs, and warns about old values',
 })
 
 it.each([
-  ['compares synced entries with their rows', true, ['CHANGED_UNSEEN', 'CREATED_ROTATED', 'ROTATED']],
+  ['compares saved entries with their rows', true, ['CHANGED_UNSEEN', 'CREATED_ROTATED', 'ROTATED']],
   ['keeps the newer values if it cannot read the rows', false, ['CREATED_ROTATED', 'EDITED', 'ROTATED']],
 ])('the undo %s', async (_, isReadable, expected) => {
   onTestFinished(endWriters)
@@ -106,13 +110,17 @@ it.each([
   })
   for (const id of ['edited', 'rotated']) await airflow.setConnection(id, 'made-up-first')
   await adopt(folder, options)
-  for (const id of ['edited', 'created', 'created_rotated', 'changed_unseen'])
-    await airflow.setConnection(id, 'made-up-second')
-  await whileUp(
-    folder,
-    `sync --once --trust ${airflow.options.join(' ')}`,
-    ...['rotated', 'created_rotated'].map((id) => `set ${id} password --from-file next --yes`),
-  )
+  const open = openHub({ hub: folder, environment: 'dev', processEnv: SHARED }, silent, 'unchecked')
+  const owner = { hub: open.hub.name, project: open.hub.projects[0].name }
+  const save = async (_, client) => {
+    for (const id of ['edited', 'created', 'created_rotated', 'changed_unseen']) {
+      await airflow.setConnection(id, 'made-up-second')
+      const data = { conn_type: 'http', host: 'example.com', password: 'made-up-second' }
+      await saveRow(client, owner, `airflow/connections/${id}`, data)
+    }
+  }
+  await withVault({ hub: open, observer: silent, signal: new AbortController().signal, work: save })
+  await whileUp(folder, ...['rotated', 'created_rotated'].map((id) => `set ${id} password --from-file next --yes`))
   await airflow.setConnection('changed_unseen', 'made-up-first')
   if (!isReadable) await airflow.run('DROP TABLE connection')
 

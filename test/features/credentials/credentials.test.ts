@@ -51,9 +51,9 @@ it('renews only the credentials that are due or old', async () => {
   expect(await issued({ due: 100 * DAY })).toEqual([])
   expect(await issued({ now: onDay(65) })).toEqual([])
   expect(await issued({ now: onDay(65), due: 30 * DAY })).toEqual(['ci'])
-  expect(await issued({ roles: ['sync'], olderThan: DAY })).toEqual([])
-  expect(await issued({ roles: ['sync'], olderThan: DAY, now: onDay(2) })).toEqual(['sync'])
-  await expect(issued({ roles: ['../sync'] })).rejects.toMatchObject({ code: 'credentials-missing', status: 2 })
+  expect(await issued({ roles: ['airflow'], olderThan: DAY })).toEqual([])
+  expect(await issued({ roles: ['airflow'], olderThan: DAY, now: onDay(2) })).toEqual(['airflow'])
+  await expect(issued({ roles: ['../airflow'] })).rejects.toMatchObject({ code: 'credentials-missing', status: 2 })
 })
 
 it('lists the secret IDs to issue and to revoke in a dry run', async () => {

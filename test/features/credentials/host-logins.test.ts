@@ -133,7 +133,7 @@ it('rejects bad input without repeating it', async () => {
   for (const [words, message] of [
     ['invite', 'missing --host'],
     ['invite --host A"b', 'invalid --host'],
-    ['invite sync --host a', "only for one of Airflow's roles"],
+    ['invite operator --host a', "only for one of Airflow's roles"],
     ['invite --host a --lifetime 1m', 'at least 3m'],
     ['renew airflow --host-login x', 'cannot be combined'],
   ] as const)

@@ -70,8 +70,8 @@ it.for(['status', 'verify'])('gets advice from `%s` to invite the hosts', async 
 })
 
 it('is not sent to `plenum up` after a revocation is lifted', async () => {
-  await plenum('revoke sync --yes')
-  expect(await plenum('revoke sync --lift --yes')).toContain('`plenum credentials renew sync -e prod`')
+  await plenum('revoke ci --yes')
+  expect(await plenum('revoke ci --lift --yes')).toContain('`plenum credentials renew ci -e prod`')
 })
 
 it("imports, and reads back with Airflow's role, without storing a secret ID", async () => {

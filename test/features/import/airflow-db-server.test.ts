@@ -3,7 +3,7 @@
  * and PostgreSQL-only features.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { NOTIFY_SQL, openAirflowDatabase, parseDsn } from '../../../src/airflow/db/index.ts'
+import { openAirflowDatabase, parseDsn } from '../../../src/airflow/db/index.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import {
   EXPECTED,
@@ -196,34 +196,6 @@ describe('PostgreSQL only', () => {
     expect(reading.findings).toMatchObject([
       { code: 'import-row-bytes', id: 'conn_4', text: 'the row contains binary data in the host column' },
     ])
-  })
-
-  it('reports table changes, even after its notification connection is dropped', async () => {
-    const at = serverPlace('postgres', postgres)
-    const dsn = await at.make(createTables('postgres', '3.3') + ordinaryRows('postgres') + NOTIFY_SQL + NOTIFY_SQL)
-    const database = await open(dsn)
-    let told = 0
-    await database.listen?.(() => {
-      told += 1
-    })
-    const isTold = async (count: number): Promise<void> => {
-      await expect.poll(() => told).toBe(count)
-    }
-    await at.query(dsn, "UPDATE connection SET login = 'x'")
-    await isTold(1)
-    await at.query(dsn, 'DELETE FROM variable WHERE id = 2')
-    await isTold(2)
-    const name = dsn.slice(dsn.lastIndexOf('/') + 1)
-    await postgres.query(
-      'postgres',
-      `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '${name}' AND query LIKE 'LISTEN%'`,
-    )
-    await expect.poll(() => told).toBeGreaterThan(2)
-    await rowsOf(database)
-    const before = told
-    await at.query(dsn, "UPDATE variable SET val = 'y'")
-    await isTold(before + 1)
-    await database.close()
   })
 
   it('falls back to the next of several hosts', async () => {

@@ -105,21 +105,6 @@ it('verify does not advise an `up` that a switched folder refuses', async () => 
   expect(await run('verify', 1)).toMatch(/pass -e prod[^]*--switch/)
 })
 
-it("sync copies the containers' database only to the environment that they read", async () => {
-  const { run } = await newHub()
-  await run(DEV)
-  expect(await run('sync --compose . --once -e prod', 1)).toMatch(/folder-environment[^]*pass -e dev/)
-  await run(`${PROD} --switch`)
-  for (const line of ['sync --compose . --once', 'sync --compose .'])
-    expect(await run(line, 1)).toMatch(/cannot be synced to dev[^]*pass -e prod/)
-
-  const other = await newHub()
-  await other.run(DEV)
-  mkdirSync(other.at('deploy/local'), { recursive: true })
-  for (const folder of ['.', 'deploy/local'])
-    expect(await run(`sync --compose ${other.at(folder)} --once -e prod`, 1)).toContain('pass -e dev')
-})
-
 it('warns of the saved rows only when the containers leave an environment that Airflow writes to', async () => {
   const { run } = await newHub((text) =>
     text.replace('backend: provider', 'backend: plenum').replace('vault: service', '$&, airflow_writes: true'),

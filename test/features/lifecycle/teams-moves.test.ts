@@ -3,15 +3,12 @@
  * OpenBao.
  */
 import { readFileSync } from 'node:fs'
-import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { VaultClient } from '../../../src/vault/index.ts'
-import { endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
-import { SyncHub } from '../../support/sync-place.helper.ts'
 import { embeddedOnly, field } from '../../support/target.helper.ts'
 import { PROJECTS, TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
-afterAll(endWriters)
 afterEach(() => vi.restoreAllMocks())
 const start = (teams: string, projects = PROJECTS) => new TeamsHub().declare({ teams, projects }).up()
 const INTERRUPTS = { code: 'teams-interruption' }
@@ -148,48 +145,4 @@ describe('a team', () => {
     expect(await hub.read('connections/analytics/logs')).toEqual(logs)
     expect(await hub.read('connections/trading/broker')).toBe(404)
   })
-})
-
-it('sync writes its rows and their copies to the team folders', async () => {
-  const { target, folder } = new TeamsHub()
-  const airflow = await sqliteTables(folder)
-  const hub = new SyncHub({ target })
-  const read = async (path: string) => {
-    const answer = await target.request('GET', `${hub.mount}/data/airflow/variables/${path}`)
-    return answer.status === 200 ? field(answer, 'data', 'data', 'value') : answer.status
-  }
-  const save = async (value: string, keys = ['trading_limit', 'region']) => {
-    for (const key of keys) await airflow.setVariable(key, value)
-    const ran = await hub.once(airflow)
-    expect(ran.status, ran.out + ran.errors).toBe(0)
-    return ran
-  }
-  try {
-    await hub.apply()
-    await save('first')
-    for (const teams of ['moving', 'apart', 'moving', 'apart']) {
-      hub.declare(
-        `  trading: { variables: { region: { external: true, shared: true } } }\n  idle: {}\nteams: ${teams}\n`,
-      )
-      await hub.apply()
-      await save(teams)
-      expect([await read('trading/trading_limit'), await read('shared/region')]).toEqual([teams, teams])
-      expect(await read('region')).toBe(teams === 'moving' ? teams : 404)
-    }
-    const { lines } = await save('new', ['trading_new', 'stray', 'shared/planted'])
-    expect([await read('trading/trading_new'), await read('stray'), await read('shared/planted')]).toEqual([
-      'new',
-      'new',
-      404,
-    ])
-    expect(lines.flatMap(({ finding }) => (finding?.code === 'sync-no-team' ? finding.id : []))).toEqual([
-      'stray',
-      'shared/planted',
-    ])
-    await airflow.deleteVariable('region')
-    await save('', [])
-    expect(await read('shared/region')).toBe(404)
-  } finally {
-    hub.remove()
-  }
 })

@@ -6,15 +6,14 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
-import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { parseInvitation, redeemInvitation } from '../../../src/core/hosts/invitation.ts'
+import { hostLoginFile } from '../../../src/core/runtime/service-copy.ts'
 import { DELIVERY } from '../../../src/features/monitor/model/delivery.ts'
 import { placeOf, serviceInstallation } from '../../../src/features/monitor/service-installation.ts'
 import { type EmbeddedServer, startServer } from '../../../src/server/index.ts'
 import { freePort } from '../../ports.helper.ts'
-import { createTables, encrypt, insert, makeKey } from '../../support/airflow-tables.helper.ts'
 import { addGenerateRoot } from '../../support/generate-root.helper.ts'
 import { runPlenum, type Started, startPlenum } from '../../support/plenum.helper.ts'
 
@@ -46,13 +45,12 @@ async function section(name: string) {
   return `${state}: ${findings.length === 0 ? summary : findings.map(({ message, hint }) => `${message} > ${hint}`).join('\n')}`
 }
 
-function declare({ listen = '127.0.0.1:9', to = at('backups'), sync = false, more = {} } = {}) {
+function declare({ listen = '127.0.0.1:9', to = at('backups'), more = {} } = {}) {
   const maintenance = {
     backup: { to, recipients: ['backup.pub'], every: '1h' },
     interval: '1s',
     rotate_every: '1s',
     listen,
-    sync,
   }
   const token = { key: { generate: {} }, rotate: { by: 'generate', every: '2s', grace: '0s' } }
   const projects = { cranes: { variables: { shift: { env: 'CANARY' } }, secrets: { token } }, ...more }
@@ -78,9 +76,9 @@ async function enroll(host: string, ...flags: string[]) {
     writeFileSync(at(host, path), typeof text === 'string' ? text : text.reveal(), { mode })
   }
   const cwd = at(host, placeOf(login).hubFolder)
-  const start = (variables = {}) => {
+  const start = () => {
     // The jobs must not use this token.
-    const env = { HOME: at(host), VAULT_TOKEN: 'not-a-token', ...variables }
+    const env = { HOME: at(host), VAULT_TOKEN: 'not-a-token' }
     const service = startPlenum(['monitor', '--jobs', '--full-every=1s', '--trust', '-e', 'prod'], { cwd, env })
     started.push(service)
     return service
@@ -175,21 +173,34 @@ it('tests restores and rotates unattended, with one instance at a time', async (
   }
 })
 
-it("copies Airflow's rows with the sync role, and reports a database that it cannot read", async () => {
-  declare({ listen: `127.0.0.1:${await freePort()}`, sync: true })
-  const key = makeKey()
-  const variables = {
-    AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: `sqlite:///${at('airflow.db')}`,
-    AIRFLOW__CORE__FERNET_KEY: key,
+it('keeps running with the sync job of an earlier release, and is healthy after the upgrade', async () => {
+  declare({ listen: `127.0.0.1:${await freePort()}` })
+  const { cwd, start } = await enroll('one')
+  const edit = (file: string, change) => writeFileSync(file, change(readFileSync(file, 'utf8')))
+  for (const folder of [cwd, at('hub')])
+    edit(join(folder, 'plenum.yaml'), (text) => text.replace(/^( +)interval:/m, '$1sync: true\n$&'))
+  const role = 'plenum-harbour-sync'
+  edit(hostLoginFile(cwd), (text) => text.replace('"roles": [', `$&{ "name": "${role}", "short": "sync" },`))
+  const change = async (record: string, to) => {
+    const path = `secret/data/plenum/harbour/${record}`
+    expect((await api(path, { data: to((await (await api(path)).json()).data.data) })).ok).toBe(true)
   }
-  const service = (await enroll('one')).start(variables)
-  await eventually(async () => expect(await section('maintenance')).toMatch(/sync failed.*airflow\.db/))
-  const database = new DatabaseSync(at('airflow.db'))
-  const rows = [{ key: 'tide', val: encrypt(key, 'high'), is_encrypted: true }]
-  database.exec(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
-  database.close()
-  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok: .*sync/))
-  expect((await (await api('secret/data/airflow/variables/tide')).json()).data.data).toEqual({ value: 'high' })
+  const failed = { at: Date.now(), failures: 3, error: 'no database' }
+  await change('catalog/_hub/maintenance', (beat) => ({
+    ...beat,
+    declarations: 'pinned:with-sync',
+    jobs: { ...beat.jobs, sync: failed },
+  }))
+  await change('catalog/_hub/status', ({ json }) => ({ json: json.replace(/pinned:\w+/, 'pinned:with-sync') }))
+  await change('environment', ({ revision: _, ...rest }) => rest)
+
+  const service = start()
+  await eventually(() => expect(service.stderr()).toMatch(/renew succeeded[^]*backup succeeded/))
+  expect((await plenum('status')).stderr).toContain('upgrade-needed')
+  expect(await plenum('upgrade', '--yes')).toMatchObject({ status: 0 })
+  await eventually(async () =>
+    expect(await section('maintenance')).toMatch(/^ok: running on .*: monitor, backup, rotate, renew$/),
+  )
   await stop(service)
 })
 

@@ -1,5 +1,5 @@
 /**
- * Tests the systemd units of `monitor`, `agent` and `sync`. systemd does not run in tests, so each unit's command runs
+ * Tests the systemd units of `monitor` and `agent`. systemd does not run in tests, so each unit's command runs
  * in bubblewrap, with the unit's variables and a file system that is read-only except for its `ReadWritePaths`.
  */
 import { spawnSync } from 'node:child_process'
@@ -10,22 +10,19 @@ import { afterAll, beforeAll, expect, it, onTestFinished, type TestContext } fro
 import { startTestServer } from '../../../src/api/testing.ts'
 import { type Child, startChild } from '../../airflow/child.helper.ts'
 import { freePort } from '../../ports.helper.ts'
-import { type AirflowTables, endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
 import { runPlenum, startPlenum } from '../../support/plenum.helper.ts'
 
 const PATIENT = { timeout: 60_000, interval: 100 }
 const work = mkdtempSync(join(tmpdir(), 'plenum-units-'))
 const hub = join(work, 'a $HOME 100%n hub')
 const home = join(work, 'home %h')
-const airflow = join(work, 'air $flow')
 let server: Awaited<ReturnType<typeof startTestServer>>
-let tables: AirflowTables
 let env: Record<string, string>
 let port: number
 const units: string[] = []
 
 beforeAll(async () => {
-  for (const folder of [hub, home, airflow]) mkdirSync(folder)
+  for (const folder of [hub, home]) mkdirSync(folder)
   server = await startTestServer({ mount: null, audit: false, auditFolder: work })
   await server.client.request('POST', 'sys/audit/file', {
     body: { type: 'file', options: { file_path: join(work, 'audit.log') } },
@@ -43,12 +40,9 @@ projects:
 `,
   )
   env = { PATH: process.env['PATH'] ?? '', HOME: home, VAULT_TOKEN: server.rootToken.reveal() }
-  tables = await sqliteTables(airflow)
-  for (const line of ['up --yes', 'credentials renew sync'])
-    expect(await runPlenum(line.split(' '), { cwd: hub, env })).toMatchObject({ status: 0 })
+  expect(await runPlenum(['up', '--yes'], { cwd: hub, env })).toMatchObject({ status: 0 })
 })
 afterAll(async () => {
-  endWriters()
   await server.close()
   rmSync(work, { recursive: true })
 })
@@ -130,7 +124,6 @@ it('lists the files and the role in a dry run, and creates none of them', async 
   await expectPreview(/would create role \S+-monitor\nwould issue a secret ID/, 'monitor', 'setup')
   await expectPreview(/^would write monitoring\/dev\/rules.yml/, 'monitor', 'config', '--mail-to', 'ops@example.com')
   await expectPreview(/folder .*cache\n.*plenum-agent-/s, 'agent', '--store', 'cache', '--schedule', 'systemd')
-  await expectPreview(/^would write schedule\/plenum-sync-/, 'sync', ...tables.options, '--schedule', 'systemd')
   expect(await run('monitor', '--schedule', 'systemd')).toMatchObject({ status: 1 })
   for (const command of ['agent', 'monitor'])
     expect(await run(command)).toMatchObject({ status: 2, stderr: expect.stringContaining('requires --schedule') })
@@ -183,36 +176,11 @@ it("has systemd create the folder for the agent's socket under /run", async () =
   expect(await run('missing/vault.sock')).toMatchObject({ status: 2 })
 })
 
-it("lets sync read and write a SQLite database, and expects the shell's variables in an EnvironmentFile", async (context) => {
-  const variables = { AIRFLOW__CORE__FERNET_KEY: tables.keys }
-  const flags = '--both-ways --listen none --interval 1s --full-every 1s --project cranes'.split(' ')
-  const unit = await writeUnit(['sync', ...tables.options, ...flags], variables)
-  expect(unit).not.toContain(tables.keys)
-  expect(unit).toContain('\nEnvironmentFile=/etc/plenum/plenum-sync-quay-dev.env\n')
-  await tables.setVariable('cranes_berth', 'one')
-  const sync = start(context, unit, variables)
-  await expect.poll(() => sync.said(), PATIENT).toContain('watching for changes')
-  await server.client.request('POST', 'secret/data/airflow/variables/cranes_berth', {
-    body: { data: { value: 'two' } },
-  })
-  await expect.poll(() => sync.said(), PATIENT).toContain('"carried-back"')
-})
-
-it.each([
-  ['--dsn', 'postgresql://airflow:canary@127.0.0.1/airflow'],
-  ['--dsn=postgresql://127.0.0.1/airflow?password=canary'],
-  ['--dsn', 'sqlite:////a.db', '--write-dsn', 'mysql://airflow:can/canary@127.0.0.1/airflow'],
-])('puts no password into a unit: %s', async (...args) => {
-  const { status, stdout, stderr } = await runPlenum(['sync', ...args, '--schedule', 'systemd'], { cwd: hub, env })
-  expect([status, stderr]).toEqual([2, expect.stringContaining('contains a password')])
-  expect(stdout + stderr).not.toContain('canary')
-})
-
 it('writes units that systemd accepts and rates as sandboxed, and that cannot start five times in a row', ({
   skip,
 }) => {
   skip(spawnSync('systemd-analyze', ['--version']).status !== 0, 'systemd-analyze is not installed')
-  expect(units).toHaveLength(3)
+  expect(units).toHaveLength(2)
   for (const [index, file] of units.entries()) {
     const copy = join(work, `plenum-${index}.service`)
     cpSync(file, copy)

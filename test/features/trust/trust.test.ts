@@ -130,8 +130,6 @@ describe('a Vault in plenum.yaml', () => {
     'rename shift turn',
     'restore shift 1',
     'set shift',
-    'sync --dsn sqlite:///airflow.db',
-    'sync undelete',
     'upgrade',
     'access review --audit-log audit.log',
     'backup --to backups --recipient age1nqfzpzgef0h2wreyvswr7slhhvwxyld5dq04qa6mzaf5rxtkkqqqwx7s4n',
@@ -149,7 +147,6 @@ describe('a Vault in plenum.yaml', () => {
     'people remove analyst',
     'revoke shift',
     'rotate --due',
-    'sync undelete',
     'up',
   ]
 
@@ -338,7 +335,7 @@ it("does not mistake a committed .plenum for the user's own embedded server", as
 
 describe("a database in Airflow's settings", () => {
   const embedded = (cfg: string): Place => clone({ 'plenum.yaml': hubWith('embedded'), 'airflow.cfg': cfg })
-  const DRY_RUNS = ['adopt', 'import folder .', 'import airflow-db --airflow-home .', 'sync --airflow-home .']
+  const DRY_RUNS = ['adopt', 'import folder .', 'import airflow-db --airflow-home .']
 
   it.each(DRY_RUNS)('receives a password from %s --dry-run only with consent', async (line) => {
     const place = embedded(cfgWith('airflow'))

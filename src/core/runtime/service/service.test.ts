@@ -164,7 +164,7 @@ it.each([
 
 describe.each([
   ['operator', 'service-not-running'],
-  ['sync', 'vault-unreachable'],
+  ['rotate', 'vault-unreachable'],
 ] as const)('after the service was found, a login as %s', (as, refusal) => {
   const asked = () => readFileSync(at('asked'), 'utf8').length
   beforeEach(async () => {
@@ -173,7 +173,7 @@ describe.each([
     await once(server.listen(store.port, '127.0.0.1'), 'listening')
     for (const name of ['node.pem', 'node.key']) writeDurably(join(store.server, name), 'x')
     for (const name of ['role_id', 'secret_id'])
-      writeDurably(join(hub.run.credentials('dev', 'sync').folder, name), 'x')
+      writeDurably(join(hub.run.credentials('dev', 'rotate').folder, name), 'x')
     const container = JSON.stringify({ state: 'running', ports: `127.0.0.1:${store.port}->8210/tcp` })
     fakeDocker(`echo >> '${at('asked')}'; echo '${container}'`)
     vi.useFakeTimers({ toFake: ['Date'] })

@@ -19,7 +19,7 @@ import type { ConsentOptions } from '../../../core/runtime/consent.ts'
 import { pythonCommand } from '../../../core/workloads/container-python.ts'
 import type { Workload } from '../../../core/workloads/workload.ts'
 import { requireContainerConsent, requireDatabaseConsent } from '../database-consent.ts'
-import { componentOf, enterAirflow, enterRunning, serviceWithDatabase } from './enter.ts'
+import { componentOf, enterAirflow, enterRunning } from './enter.ts'
 import { databaseProgram, RELAY, SETTINGS_MARK } from './programs.ts'
 import { composeArgs, containersError, isStopped, refreshed, runInStack, type Stack } from './stack.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
@@ -149,11 +149,6 @@ export async function openInStack(found: Stack, options: StackAccess): Promise<A
     await release()
     throw error
   }
-}
-
-export function dialService(stack: Stack): NonNullable<DatabaseOptions['dial']> {
-  const exec = composeArgs(stack, 'exec', '-T', '--', serviceWithDatabase(stack).name)
-  return ({ path, port }) => openPipe(stack.program, [...exec, ...pythonCommand(RELAY, path, `${port}`)], stack)
 }
 
 /** Returns the service that the URL names as its only host. */

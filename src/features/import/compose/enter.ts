@@ -31,7 +31,7 @@ export function componentOf({ name, command, runsDags }: Service): Component | u
 }
 
 /** Returns the scheduler if possible, because a worker may have no access to the database. */
-export function serviceWithDatabase({ services }: Stack): Service {
+function serviceWithDatabase({ services }: Stack): Service {
   const airflow = services.filter(({ runsDags }) => runsDags)
   const service = airflow.find((one) => componentOf(one) === 'scheduler') ?? airflow[0]
   if (service === undefined) throw containersError('the compose project has no Airflow service')

@@ -1,0 +1,26 @@
+/** The keys of plenum.yaml that earlier releases accepted. A hub loads without them, and `plenum upgrade` deletes them. Pure. */
+import type { Json } from '../base/sensitive/index.ts'
+import { isMapping, valueAt } from './value.ts'
+
+export interface RemovedKey {
+  readonly keys: readonly string[]
+  /** What stays at the key, if only an item of its list was removed. */
+  readonly rest?: Json | undefined
+}
+
+export function removedKeysIn(plain: Json | undefined): RemovedKey[] {
+  const environments = valueAt(plain, ['environments'])
+  return Object.keys(isMapping(environments) ? environments : {}).flatMap((name): RemovedKey[] => {
+    const [sync, skip] = [
+      ['environments', name, 'maintenance', 'sync'],
+      ['environments', name, 'maintenance', 'skip'],
+    ]
+    const skipped = valueAt(plain, skip)
+    return [
+      ...(valueAt(plain, sync) === undefined ? [] : [{ keys: sync }]),
+      ...(Array.isArray(skipped) && skipped.includes('sync')
+        ? [{ keys: skip, rest: skipped.filter((check) => check !== 'sync') }]
+        : []),
+    ]
+  })
+}
