@@ -177,7 +177,6 @@ const config: ViteUserConfig = defineConfig({
           'test/features/lifecycle/older-checkout.test.ts',
           'test/airflow/added.test.ts',
           'test/airflow/credentials.test.ts',
-          'test/airflow/page-listing.test.ts',
           'test/airflow/writer-vault.test.ts',
           ...AIRFLOW_ON_VAULT,
           'test/core/{environment,lease}.test.ts',

@@ -94,7 +94,7 @@ export function managedSettingsText(
   }
   return backendKwargs(options).map((text) => {
     const { settings } = withInlineKwargs(
-      secretsSettings({ ...options, page: undefined, packageFolder: undefined }),
+      secretsSettings({ ...options, packageFolder: undefined }),
       JSON.parse(text) as Record<string, string>,
     )
     return FORMATS[service](

@@ -94,7 +94,6 @@ export interface SettingsOptions extends BackendOptions {
   readonly agentPort?: number | undefined
   /** The file with the agent's token. Undefined for a sidecar, which only its own pod can reach. */
   readonly agentTokenFile?: string | undefined
-  readonly page?: PageOptions | undefined
   /** Undefined keeps the provider's class: see core/runtime/backend-choice.ts. */
   readonly backend?: BackendChoice | undefined
   /** The folder with a copy of Plenum's Python package, as seen by Airflow's processes. */
@@ -107,18 +106,6 @@ export interface SettingsOptions extends BackendOptions {
 
 /** `plenum` uses Plenum's class where there is a `packageFolder`. With `wheel`, the user installs the package. */
 export type BackendChoice = 'plenum' | 'wheel' | 'provider'
-
-/** Settings for Plenum's Airflow plugin (python/airflow-plugin), which adds a page to Airflow's UI. */
-export interface PageOptions {
-  /** The Vault role that Plenum's Airflow plugin logs in with. */
-  readonly role: string
-  readonly uiUrl: string | undefined
-  /** The hub's name and layout, passed to the plugin unchanged. */
-  readonly hub: Kwargs
-}
-
-/** The file with the AppRole credentials of Plenum's Airflow plugin. It must be next to the backend kwargs file. */
-export const PAGE_LOGIN_FILE = 'page_login.json'
 
 /** The program that waits for Vault and then prints the kwargs. It is next to the containers' kwargs file. */
 export const WAIT_FILE = 'wait_for_vault.py'
@@ -191,7 +178,6 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
       ...backend.map((one) => ({ section: 'secrets', ...one })),
       ...(hasWorkers ? backend.map(({ key, value }) => ({ section: 'workers', key: `secrets_${key}`, value })) : []),
       ...optionSettings(options),
-      ...(options.page === undefined ? [] : pageSettings(options, options.page)),
       ...(isGuarded && options.expectsDenials ? [{ section: 'plenum', key: 'on_denied', value: 'continue' }] : []),
       ...(spellings === undefined ? [] : [{ section: 'plenum', key: 'case_insensitive', value: spellings }]),
     ],
@@ -233,27 +219,6 @@ export function wantsPlenumBackend({
 function usesPlenumBackend({ backend, packageFolder, airflowVersion }: SettingsOptions): boolean {
   const hasPackage = backend === 'wheel' || (backend === 'plenum' && packageFolder !== undefined)
   return hasPackage && readsKwargsCommand(airflowVersion)
-}
-
-/**
- * Returns the settings for Plenum's Airflow plugin.
- *
- * The plugin normally takes Vault's address and certificates from the backend kwargs. That fails if the kwargs point to
- * `plenum agent`: the agent always uses Airflow's role, but the plugin needs a different role. The plugin therefore
- * gets its own kwargs whenever Airflow might use an agent. This includes all pods with Kubernetes or JWT auth, which
- * may run the agent as a sidecar.
- */
-export function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
-  const { platform, agentPort, kwargsFile } = options
-  const loginFile = kwargsFile.replace(/[^/]+$/, PAGE_LOGIN_FILE)
-  const vault =
-    platform === undefined
-      ? agentPort !== undefined && kwargsWith({ auth_type: 'approle', login_file: loginFile }, options)
-      : platformKwargs(options, { ...platform, role })
-  return [
-    { section: 'plenum', key: 'page', value: inOneLine({ format: 1, ...hub, ...(vault && { vault }) }) },
-    ...(uiUrl === undefined ? [] : [{ section: 'plenum', key: 'ui_url', value: uiUrl }]),
-  ]
 }
 
 /**

@@ -321,8 +321,6 @@ export interface Hub {
     readonly backend?: BackendChoice | undefined
     /** Whether the compose file refers to `.plenum/compose`. Default: false. */
     readonly compose?: boolean | undefined
-    /** Whether the hub has a role and settings for the Airflow plugin. Default: false. */
-    readonly page?: boolean | undefined
     /** The URL of Plenum's web UI, which the Airflow plugin links to. */
     readonly uiUrl?: string | undefined
   }

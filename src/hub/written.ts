@@ -139,7 +139,6 @@ export interface WrittenHub {
     readonly options?: Readonly<Record<string, string>> | undefined
     readonly backend?: Hub['airflow']['backend']
     readonly compose?: boolean | undefined
-    readonly page?: boolean | undefined
     readonly ui_url?: string | undefined
   }
   readonly vault: Hub['vault']

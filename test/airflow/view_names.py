@@ -4,9 +4,8 @@ import json
 
 import airflow  # noqa: F401
 from plenum_airflow.config import plugin_settings
-from plenum_airflow.view.call import CONNECTIONS, VARIABLES, Call, open_view
+from plenum_airflow.view.call import CONNECTIONS, VARIABLES, Call
 from plenum_airflow.view.names import list_names
 
-settings = plugin_settings()["writer"]
-calls = [Call(kind, settings, open_view(settings, kind), None, print, {}) for kind in (CONNECTIONS, VARIABLES)]
+calls = [Call(kind, plugin_settings(), None, print, {}) for kind in (CONNECTIONS, VARIABLES)]
 print("\n" + json.dumps([list_names(call) for call in calls]))

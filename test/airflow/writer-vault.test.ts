@@ -118,7 +118,7 @@ it.each([
   expect(await stored(id)).toEqual(data)
 })
 
-it("lists which entries exist with the writer's role, also after a deletion that no index has", async () => {
+it("lists which entries exist with the pages' role, also after a deletion that no index has", async () => {
   const created = ['kept', 'early', 'late'].map((id) => [`listed_${id}`, null, row('a')])
   await save({ changes: created }, { changes: [['listed_early', row('a'), null]] })
   await hub.up()

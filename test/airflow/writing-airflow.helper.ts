@@ -42,13 +42,13 @@ async function startProxy() {
   return proxy
 }
 
-export async function startWritingAirflow(line: string, writes: true | 'all', settings = {}) {
+export async function startWritingAirflow(line: string, writes: boolean | 'all', settings = {}) {
   const proxy = await startProxy()
   const hubText = (_, address: string) => {
     proxy.target = address
     return `version: 1
 hub: quay
-airflow: { version: "${line}", provider: "${line === '2.11' ? '4.7.1' : '4.8'}", backend: plenum, compose: true, page: true }
+airflow: { version: "${line}", provider: "${line === '2.11' ? '4.7.1' : '4.8'}", backend: plenum, compose: true }
 environments:
   dev:
     vault: { address: "${address}", airflow_address: "http://127.0.0.1:${proxy.port}" }

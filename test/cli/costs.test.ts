@@ -11,7 +11,7 @@ usePlaces()
 /** Most hubs serve Compose, and have environment variables. Those are on the last page of the cache. */
 const hubOf = (entries, address) => `version: 1
 hub: costs
-airflow: { version: "3.4", provider: "4.8", backend: plenum, compose: true, page: false }
+airflow: { version: "3.4", provider: "4.8", backend: plenum, compose: true }
 environments:
   dev: { vault: { address: "${address}" } }
 projects:

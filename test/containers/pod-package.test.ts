@@ -11,7 +11,7 @@ import { NO_ENGINE } from './engine.helper.ts'
 const HUB = `version: 1
 hub: pier
 teams: apart
-airflow: { version: "3.4", provider: "4.8", backend: plenum, page: true, options: { core.fernet_key: common/key } }
+airflow: { version: "3.4", provider: "4.8", backend: plenum, options: { core.fernet_key: common/key } }
 environments:
   dev:
     chart_values: values.plenum.yaml

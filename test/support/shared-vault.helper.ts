@@ -28,7 +28,7 @@ export class SharedVaultHub extends ConfinedHub {
       version: 1,
       hub: this.name,
       teams,
-      airflow: { version: '3.3', provider: '4.8', page: true },
+      airflow: { version: '3.3', provider: '4.8' },
       vault: { mount: this.name },
       environments: { prod: { vault, overrides }, staging: { vault: { ...vault, prefix: 'staging' } } },
       projects: { shop: SHOP },

@@ -56,7 +56,7 @@ interface Declared {
   readonly teams: string
   /** The projects, as YAML. */
   readonly projects: string
-  readonly airflow: { readonly version: string; readonly provider: string; readonly page?: boolean }
+  readonly airflow: { readonly version: string; readonly provider: string }
   /** Extra Vault settings, in addition to the address. */
   readonly vault: object
 }

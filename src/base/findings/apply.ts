@@ -75,11 +75,11 @@ export const APPLY = {
   },
   'airflow-pages': {
     happened: "Airflow's Connections and Variables pages do not list Vault's entries, although this version could",
-    fix: 'run `plenum apply` with the `operator` role, then `plenum up`, and restart the API server',
+    fix: 'run `plenum upgrade`, then `plenum up` (on a joined host, join again), and restart the API server',
   },
   'airflow-writer': {
     happened:
-      "connections that are saved in Airflow's UI cannot reach Vault, or a container that runs DAG code has the login that writes them",
+      "connections that are saved in Airflow's UI cannot reach Vault, or a process that runs DAG code has the login that writes them",
     fix: 'run `plenum adopt --allow-dirty`, `plenum up` and `docker compose up -d`. On a joined host, pull and join again',
   },
   'revoked-values': {

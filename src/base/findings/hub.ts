@@ -21,8 +21,8 @@ export const HUB = {
   },
   'hub-airflow-writes': {
     happened:
-      "an environment has `airflow_writes`, but the hub uses team isolation, or is not a compose project with Plenum's backend and AppRole logins",
-    fix: "remove the setting, and copy the rows of Airflow's database with `plenum import airflow-db`",
+      "an environment has `airflow_writes`, but the hub isolates teams, lacks Plenum's backend, or cannot give the API server a login of its own",
+    fix: 'remove the setting, and edit entries with `plenum edit` or in the web UI',
   },
   'hub-airflow-location': {
     happened: '`airflow_location` does not describe exactly one place',

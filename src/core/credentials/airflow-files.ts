@@ -29,8 +29,7 @@ import {
   serviceAccountsOf,
   shortRoleName,
 } from '../../hub/index.ts'
-import { type LayoutOptions, type PageOptions, readsKwargsCommand, wantsPlenumBackend } from '../../airflow/settings.ts'
-import { roleName } from '../../hub/access/access.ts'
+import { type LayoutOptions, wantsPlenumBackend } from '../../airflow/settings.ts'
 import { hasPage } from '../../hub/access/page-policy.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { type CredentialFiles, credentialFiles, MOUNTED } from '../runtime/credential-files.ts'
@@ -202,8 +201,6 @@ export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
   const options = settingsOptions(hub, role, endpoint)
   return secretsSettings({
     ...options,
-    // The mounted folder has these settings: see plugin-files.ts.
-    ...(hub.hub.airflow.compose === true && readsKwargsCommand(options.airflowVersion) && { page: undefined }),
     packageFolder: options.packageFolder && MOUNTED.target,
     kwargsFile: `${MOUNTED.target}/${MOUNTED.kwargs}`,
     kwargsCommand: hub.target.kind === 'remote' && hub.hub.airflow.compose !== true ? undefined : WAIT_COMMAND,
@@ -334,7 +331,6 @@ export function settingsOptions(
     packageFolder: hasFolder && needsPackage(hub, role) ? folder : undefined,
     expectsDenials: role.purpose.kind !== 'airflow',
     caseInsensitive: caseInsensitiveFor(hub, role),
-    ...(servesPage(hub, role) ? { page: pageOptions(hub) } : {}),
     ...(role.login === undefined
       ? {}
       : { platform: { kind: role.login.kind, role: role.name, tokenFile: role.login.tokenFile } }),
@@ -364,24 +360,7 @@ function noLoginSettings(hub: OpenHub): CommandError {
   )
 }
 
+/** Whether the role's folder has the login of `airflow-page`. A team's own processes never get it. */
 export function servesPage({ hub, target }: OpenHub, { purpose }: Pick<HubRole, 'purpose'>): boolean {
   return hasPage(hub, target) && (purpose.kind === 'airflow' || purpose.kind === 'shared')
-}
-
-function pageOptions({ hub, environment }: OpenHub): PageOptions {
-  const renamed = hub.projects.flatMap(({ name, vaultName = name }) => (vaultName === name ? [] : [[vaultName, name]]))
-  const { mount, connections, variables } = hub.vault
-  return {
-    role: roleName(hub, { kind: 'page' }),
-    uiUrl: hub.airflow.uiUrl,
-    hub: {
-      hub: hub.name,
-      environment,
-      teams: hub.teams ?? 'together',
-      mount,
-      connections,
-      variables,
-      ...(renamed.length === 0 ? {} : { renamed: Object.fromEntries(renamed) }),
-    },
-  }
 }

@@ -26,9 +26,10 @@ import {
 import { settingsVariables } from '../../airflow/render.ts'
 import { BACKEND_VARIABLE } from '../../airflow/settings.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import type { Json } from '../../base/sensitive/index.ts'
+import { type Json, sensitive } from '../../base/sensitive/index.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { accessOf, centralReader, hasExternalLogin, type HubRole, readerOfProject, roleOf } from '../../hub/index.ts'
+import { hasPage } from '../../hub/access/page-policy.ts'
 import { lookupSelf, type TokenProvider } from '../../vault/index.ts'
 import { withoutLogins } from '../../vault/login-variables.ts'
 import { withClient } from '../../vault/with-client.ts'
@@ -40,12 +41,19 @@ import { type Identity, identify } from '../runtime/identity.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { isReadable, requireCredentials } from '../runtime/role-files.ts'
 import { isAlive } from '../../base/system/proc.ts'
-import { airflowCredentialFiles, caseInsensitiveFor, needsPackage, settingsOptions } from './airflow-files.ts'
+import {
+  airflowCredentialFiles,
+  caseInsensitiveFor,
+  needsPackage,
+  servesPage,
+  settingsOptions,
+} from './airflow-files.ts'
 import { caCopy } from './ca-copies.ts'
-import { writeClientFiles } from './client-file.ts'
+import { type ClientFile, writeClientFiles } from './client-file.ts'
 import { packageFiles } from './package-files.ts'
-import { readPageLogin } from './read-role-folder.ts'
-import { clientCertificate, pageLoginFile } from './role-folder.ts'
+import { PAGE_LOGIN, pluginFiles } from './plugin-files.ts'
+import { readPlugin } from './read-role-folder.ts'
+import { clientCertificate, pluginLogins } from './role-folder.ts'
 
 export interface AirflowLoginOptions {
   /**
@@ -105,7 +113,6 @@ export async function withAirflowSettings<T>(
     writeClientFiles([
       ...caCopy(files, endpoint.connection.caCert),
       ...clientCertificate(files.certificate, endpoint),
-      pageLoginFile(files.folder, readPageLogin(hub, role)),
       ...(packageFolder === undefined
         ? []
         : packageFiles(packageFolder, { caseInsensitive: caseInsensitiveFor(hub, role) })),
@@ -128,6 +135,7 @@ export async function withAirflowSettings<T>(
     const login = hasRoleLogin(hub, role)
       ? await asRole(hub, role, local, options)
       : await asUser(hub, files, local, options)
+    if (packageFolder !== undefined) writeClientFiles(pluginOfRun(hub, role, packageFolder, local, login.own))
     if ((login.own ?? role.login) === undefined)
       stopFollowing = followSecretId(airflowCredentialFiles(hub, role), local)
     const inherited = Object.entries(withoutLogins(hub.env.all())).filter(([name]) => !BACKEND_VARIABLE.test(name))
@@ -138,6 +146,30 @@ export async function withAirflowSettings<T>(
     process.off('exit', remove)
     remove()
   }
+}
+
+/** With a local Vault, a team's Airflow lists all entries too: this machine has every role's login anyway. */
+function pluginOfRun(
+  hub: OpenHub,
+  role: HubRole,
+  folder: string,
+  local: SettingsOptions,
+  own: OwnLogin | undefined,
+): ClientFile[] {
+  if (own !== undefined) {
+    const { privilege, grants } = own.identity
+    // A role in one project may not list the entries.
+    const { settings } = readPlugin(hub, privilege !== undefined || grants.some(({ project }) => project === undefined))
+    const personal = { ...local, platform: undefined }
+    return [
+      { path: join(folder, PAGE_LOGIN), text: sensitive(tokenKwargsText(personal, join(folder, 'token'))) },
+      ...pluginFiles(folder, personal, { ...settings, writer: undefined }),
+    ]
+  }
+  const plugin = readPlugin(hub, hub.target.kind === 'remote' ? servesPage(hub, role) : hasPage(hub.hub, hub.target))
+  const writes = hub.target.kind === 'embedded'
+  const settings = writes ? plugin.settings : { ...plugin.settings, writer: undefined }
+  return [...pluginLogins(folder, local, plugin, writes), ...pluginFiles(folder, local, settings)]
 }
 
 /** Passes a replaced secret ID on to the running command. Returns a function that ends this. */

@@ -72,7 +72,7 @@ export async function writeReaderCredentials(
   const central = roleOf(access, centralReader(hub.hub))
   if (!isVaultRole(central)) return { credentials, settings: { settings: [], warnings: [] } }
   if (servesContainers(hub)) linkCompose(hub)
-  if (hub.target.airflowWrites === true)
+  if (hub.target.airflowWrites === true && hub.target.containers === true)
     await labelForContainers(hub.run.credentials(hub.environment, WRITER).mounted, hub.env.all())
   return { credentials, settings: airflowSettings(hub, central, { ...endpoint, nodes }) }
 }

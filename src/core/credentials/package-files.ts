@@ -7,17 +7,22 @@ import { PYTHON_PACKAGE, pythonFilesIn, pythonSource } from '../../base/system/p
 import type { ClientFile } from './client-file.ts'
 
 /** The copy hides an installed wheel, so it needs the plugin too. The probe is sent each time that it runs. */
-const FOLDERS = ['.', 'page', 'page/static', 'view', 'writer']
+const FOLDERS = ['.', 'view', 'writer']
 
 export function packageFiles(folder: string, options: Pick<SettingsOptions, 'caseInsensitive'>): ClientFile[] {
   const partOf = join(folder, PYTHON_PACKAGE)
-  const code = FOLDERS.flatMap(pythonFilesIn).map((name) => {
-    const [path, text] = [join(partOf, name), pythonSource(name)]
-    return { ...(name.endsWith('.py') ? programFile(path, text) : { path, text: sensitive(text) }), partOf }
-  })
+  const code = FOLDERS.flatMap(pythonFilesIn).map((name) => ({
+    ...programFile(join(partOf, name), pythonSource(name)),
+    partOf,
+  }))
   const list = caseInsensitiveList(options)
   const text = list === undefined ? undefined : sensitive(`${list}\n`)
-  return [...code, { path: join(partOf, 'case_insensitive.json'), text }]
+  // Earlier releases had a page of Plenum's own.
+  return [
+    ...code,
+    { path: join(partOf, 'page'), text: undefined },
+    { path: join(partOf, 'case_insensitive.json'), text },
+  ]
 }
 
 /** Computes the package metadata through which Airflow finds a module. Without an entry point, it is removed. */

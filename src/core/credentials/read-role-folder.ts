@@ -12,8 +12,8 @@ import { readServerFile } from '../runtime/embedded/server-file.ts'
 import { agentTokenOf } from './agent-token.ts'
 import { airflowCredentialFiles, type AirflowEndpoint, servesPage, settingsOptions } from './airflow-files.ts'
 import { servicesOf } from './managed-files.ts'
-import { writerSettings } from './plugin-files.ts'
-import type { RoleFolder, RoleLogin } from './role-folder.ts'
+import { pluginSettings } from './plugin-files.ts'
+import type { Plugin, RoleFolder, RoleLogin } from './role-folder.ts'
 import { declaredService } from './service-file.ts'
 import { listedVariables } from '../env-files/declared.ts'
 
@@ -45,23 +45,20 @@ export function readRoleFolder(
     options: isAirflow ? settingsOptions(hub, role, endpoint) : undefined,
     envVars: isAirflow ? listedVariables(hub.hub, purpose) : [],
     settingsFiles: [files.settings, ...(isCentral ? [hub.run.airflowEnv(hub.environment)] : [])],
-    pageLogin: readPageLogin(hub, role),
-    plugin: isCentral && hub.hub.airflow.compose === true ? readPlugin(hub) : undefined,
+    plugin: readPlugin(hub, servesPage(hub, role)),
     agentToken: hub.target.agent && agentTokenOf(files),
     hasPod: isAirflow && existsSync(files.pod),
     services: isAirflow ? servicesOf(files) : [],
   }
 }
 
-/** Returns undefined unless `reader` serves Plenum's page in the Airflow UI, and the page uses AppRole. */
-export function readPageLogin(hub: OpenHub, reader: HubRole): RoleLogin | undefined {
-  return servesPage(hub, reader) && reader.login === undefined ? readLogin(hub, { kind: 'page' }) : undefined
-}
-
-function readPlugin(hub: OpenHub): RoleFolder['plugin'] {
-  const writer = writerSettings(hub)
-  const login = writer === undefined ? undefined : readLogin(hub, { kind: 'writer' })
-  return { writer, writing: login && { login, folder: hub.run.credentials(hub.environment, WRITER).mounted } }
+/** `isServer`: whether the plugin is for an Airflow with the pages, rather than for a team's own processes. */
+export function readPlugin(hub: OpenHub, isServer: boolean): Plugin {
+  const settings = pluginSettings(hub, isServer)
+  if (!isServer) return { settings, pageLogin: undefined }
+  const login = settings.writer && readLogin(hub, { kind: 'writer' })
+  const writing = login && { login, folder: hub.run.credentials(hub.environment, WRITER).mounted }
+  return { settings, pageLogin: readLogin(hub, { kind: 'page' }), writing }
 }
 
 function readLogin({ hub, run, environment }: OpenHub, purpose: HubRole['purpose']): RoleLogin | undefined {

@@ -14,8 +14,8 @@ import {
   secretsSettings,
   type SettingsOptions,
 } from '../../airflow/index.ts'
-import { PAGE_LOGIN_FILE, readsKwargsCommand, WAIT_FILE } from '../../airflow/settings.ts'
-import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { readsKwargsCommand, WAIT_FILE } from '../../airflow/settings.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { durationMs } from '../../base/text/index.ts'
 import { asPlatformLogin, type HubRole, shortRoleName, type VaultTarget } from '../../hub/index.ts'
 import { type FolderVault, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
@@ -27,7 +27,7 @@ import { caCopy } from './ca-copies.ts'
 import type { ClientFile } from './client-file.ts'
 import { managedFiles } from './managed-files.ts'
 import { packageFiles, programFile } from './package-files.ts'
-import { pluginFiles } from './plugin-files.ts'
+import { PAGE_LOGIN, pluginFiles, type PluginSettings, WRITER_LOGIN } from './plugin-files.ts'
 import { waitProgram } from './wait-program.ts'
 import { envVarsFiles } from './env-vars-files.ts'
 import type { ListedVariable } from '../../vault/listed-variables.ts'
@@ -37,11 +37,12 @@ export interface RoleLogin extends Credentials {
   readonly role: string
 }
 
-interface Plugin {
-  /** See `writerSettings`. */
-  readonly writer: Json | undefined
-  /** The writing login, and the folder that only the API server mounts. */
-  readonly writing: { readonly login: RoleLogin; readonly folder: string } | undefined
+export interface Plugin {
+  readonly settings: PluginSettings
+  /** The login of `airflow-page`. It is stored next to the kwargs, so it needs no mount of its own. */
+  readonly pageLogin: RoleLogin | undefined
+  /** The writing login, and the folder that only the API server's container mounts. */
+  readonly writing?: { readonly login: RoleLogin; readonly folder: string } | undefined
 }
 
 /** Everything that a role's files depend on. */
@@ -61,10 +62,7 @@ export interface RoleFolder {
   /** The variables that Airflow gets with this role. */
   readonly envVars: readonly ListedVariable[]
   readonly settingsFiles: readonly string[]
-  /** The login of Plenum's page in the Airflow UI. It is stored next to the kwargs, so it needs no mount of its own. */
-  readonly pageLogin: RoleLogin | undefined
-  /** Only with `airflow.compose`, for the role of the API server. */
-  readonly plugin?: Plugin | undefined
+  readonly plugin: Plugin
   /** Only if the environment has `agent`. */
   readonly agentToken?: AgentToken | undefined
   /** Whether `plenum airflow config` has created the folder for a Kubernetes Secret. */
@@ -145,9 +143,12 @@ function agentFiles(folder: RoleFolder): ClientFile[] {
   ]
 }
 
-export function pageLoginFile(folder: string, login: RoleLogin | undefined): ClientFile {
-  const text = login?.secretId.map((clear) => `${JSON.stringify({ role_id: login.roleId, secret_id: clear })}\n`)
-  return { path: join(folder, PAGE_LOGIN_FILE), format: 'kwargs', text, login }
+/** Whoever can read the folder gets the writing login, so it is left out unless `writes`. */
+export function pluginLogins(folder: string, options: BackendOptions, plugin: Plugin, writes: boolean): ClientFile[] {
+  return [
+    kwargsFile(join(folder, PAGE_LOGIN), options, plugin.pageLogin),
+    kwargsFile(join(folder, WRITER_LOGIN), options, writes ? plugin.writing?.login : undefined),
+  ]
 }
 
 function kwargsFile(path: string, options: BackendOptions, login: RoleLogin | undefined): ClientFile {
@@ -155,7 +156,8 @@ function kwargsFile(path: string, options: BackendOptions, login: RoleLogin | un
 }
 
 function airflowFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[] {
-  const { files, login, pageLogin, settingsFiles, hasPod, services } = folder
+  const { files, login, plugin, settingsFiles, hasPod, services } = folder
+  const writes = plugin.settings.writer?.['isOwnStore'] === true
   const { platform, agentPort } = options
   // With the agent, Kubernetes or JWT auth, the settings contain the kwargs. The file still serves an Airflow that was
   // started with earlier settings.
@@ -173,8 +175,8 @@ function airflowFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
           absent(files.roleId),
           absent(files.secretId),
         ]),
-    pageLoginFile(files.folder, pageLogin),
-    ...pythonFiles(files.folder, folder, options),
+    ...pluginLogins(files.folder, options, plugin, writes),
+    ...pythonFiles(files.folder, folder, options, writes),
     ...agentClientFiles(folder, options),
     ...mountedFiles(folder, options).map((file) => ({ ...file, isWorldReadable: true })),
     ...forDeployment.map((file) => ({ ...file, isSpare: true })),
@@ -182,8 +184,14 @@ function airflowFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
   ]
 }
 
-function pythonFiles(path: string, { envVars }: RoleFolder, options: SettingsOptions): ClientFile[] {
-  return [...(options.packageFolder === undefined ? [] : packageFiles(path, options)), ...envVarsFiles(path, envVars)]
+function pythonFiles(path: string, folder: RoleFolder, options: SettingsOptions, writes = false): ClientFile[] {
+  const { settings } = folder.plugin
+  const plugin = pluginFiles(path, options, writes ? settings : { ...settings, writer: undefined })
+  const code =
+    options.packageFolder === undefined
+      ? plugin.map((one) => absent(one.path))
+      : [...packageFiles(path, options), ...plugin]
+  return [...code, ...envVarsFiles(path, folder.envVars)]
 }
 
 function agentClientFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[] {
@@ -196,7 +204,7 @@ function agentClientFiles(folder: RoleFolder, options: SettingsOptions): ClientF
 }
 
 function mountedFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[] {
-  const { files, target, endpoint, login, pageLogin, plugin } = folder
+  const { files, target, endpoint, login, plugin } = folder
   if (target.containers !== true || login === undefined) return [absent(files.mounted)]
   const address = target.kind === 'remote' ? options.address : endpoint.containers?.address
   // A service that has no store yet has no address.
@@ -206,7 +214,7 @@ function mountedFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
   const paths = { caCert: pem && inside.caFile, clientCert: options.clientCert && inside.certificate }
   const backend = { ...options, ...paths, address }
   const kwargs = kwargsFile(here.kwargs, backend, login)
-  const { writing } = plugin ?? {}
+  const { writing } = plugin
   const path = join(here.folder, MOUNTED.envFile)
   const inline: ClientFile = { path, format: 'settings', text: kwargs.text?.map(asEnvFile), login }
   const program: ClientFile = {
@@ -220,10 +228,9 @@ function mountedFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
     ...clientCertificate(here.certificate, endpoint),
     kwargs,
     ...(readsKwargsCommand(options.airflowVersion) ? [] : [inline]),
-    pageLoginFile(here.folder, pageLogin),
-    ...pythonFiles(here.folder, folder, options),
+    ...pluginLogins(here.folder, backend, plugin, false),
+    ...pythonFiles(here.folder, folder, options, true),
     ...(writing === undefined ? [] : [kwargsFile(join(writing.folder, MOUNTED.kwargs), backend, writing.login)]),
-    ...(plugin === undefined ? [] : pluginFiles(here.folder, options, plugin.writer)),
   ]
 }
 
@@ -244,12 +251,16 @@ export function inPod<T extends BackendOptions>(options: T): T {
   }
 }
 
-function podFiles({ files: { pod }, endpoint, login, pageLogin }: RoleFolder, options: BackendOptions): ClientFile[] {
+function podFiles(
+  { files: { pod }, endpoint, login, role, plugin }: RoleFolder,
+  options: BackendOptions,
+): ClientFile[] {
   const certificate = join(pod, POD_FILES.clientCert)
   return [
     clientCertificate(certificate, endpoint)[0] ?? absent(certificate),
     kwargsFile(join(pod, POD_FILES.kwargs), inPod(options), login),
-    pageLoginFile(pod, pageLogin),
+    // The pods of isolated teams mount this Secret too.
+    kwargsFile(join(pod, PAGE_LOGIN), inPod(options), role.purpose.kind === 'airflow' ? plugin.pageLogin : undefined),
   ]
 }
 

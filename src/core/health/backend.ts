@@ -9,6 +9,9 @@ import { needsUpgrade } from '../runtime/environment-record.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type Outcome, problem } from './outcome.ts'
 
+/** Plenum's backend has been the default since this revision. */
+const BACKEND_REVISION = 1
+
 const MESSAGE = "Airflow has the provider's secrets backend, so tasks get old values or defaults during a Vault outage"
 
 export function mayLackBackend(open: OpenHub): boolean {
@@ -27,7 +30,8 @@ export async function checkBackend(session: Session): Promise<Outcome> {
 /** This machine's settings cannot show that another machine has set the environment up with the provider's class. */
 export async function hasUnchosenBackend(open: OpenHub & Pick<Session, 'client' | 'signal'>): Promise<boolean> {
   return (
-    open.lacksBackendKey === true && (open.hub.airflow.backend === undefined || (await needsUpgrade(open)) === true)
+    open.lacksBackendKey === true &&
+    (open.hub.airflow.backend === undefined || (await needsUpgrade(open, BACKEND_REVISION)) === true)
   )
 }
 

@@ -101,7 +101,7 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
     return found.reveal().trim() === '' ? broken(at, path, 'is empty') : []
   })
   if (unusable.length > 0) return unusable
-  // The page's login is copied into this role's folder, so the expected files depend on it.
+  // The pages' login is copied into this role's folder, so the expected files depend on it.
   const page = at.run.credentials(at.environment, shortRoleName({ purpose: { kind: 'page' } }))
   const sources = servesPage(at, role) ? [page.roleId, page.secretId] : []
   const unreadable = sources.find((path) => readClientFile(path) === 'unreadable')

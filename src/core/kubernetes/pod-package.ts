@@ -9,11 +9,11 @@ import { objectName, POD_FILES } from '../../airflow/index.ts'
 import { ENV_VARS_LIST } from '../../airflow/env-vars.ts'
 import { PACKAGE_SECRET } from '../../airflow/pod-layout.ts'
 import { caseInsensitiveList, PLENUM_BACKEND, platformKwargs, type SettingsOptions } from '../../airflow/settings.ts'
-import { roleName } from '../../hub/access/access.ts'
 import { type HubRole, lookupFoldersOf } from '../../hub/index.ts'
 import { caseInsensitiveEntries } from '../../hub/spellings.ts'
 import { listText } from '../credentials/env-vars-files.ts'
-import { writerSettings } from '../credentials/plugin-files.ts'
+import { servesPage } from '../credentials/airflow-files.ts'
+import { pluginSettings, pluginText } from '../credentials/plugin-files.ts'
 import { listedVariables } from '../env-files/declared.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { PodPackage } from './pod-setup.ts'
@@ -41,8 +41,6 @@ export function podPackage(
     lookupFoldersOf(hub, purpose, 'connection')[0],
     listedVariables(hub, purpose),
   ])
-  const writer = writerSettings(open)
-  const vault = writer && platform && platformKwargs(options, { ...platform, role: roleName(hub, { kind: 'writer' }) })
   // The keys never change, because `kubectl apply` does not remove a key that has left `stringData`.
   const lists = {
     [KWARGS_FILE]: jsonText(platform ? platformKwargs(options, platform) : {}),
@@ -51,7 +49,7 @@ export function podPackage(
       teams.length === 0 ? undefined : Object.fromEntries(ofTeams),
     ),
     'case_insensitive.json': `${caseInsensitiveList({ caseInsensitive: caseInsensitiveEntries(hub) }) ?? '{}'}\n`,
-    'plugin.json': jsonText({ writer: vault && { ...writer, vault } }),
+    'plugin.json': pluginText(pluginSettings(open, servesPage(open, central)), options),
   }
   // The chart renders these texts as templates.
   const escaped = Object.entries(lists).map(([name, text]) => [name, text.replaceAll(/(?<=\{)\{/g, '\\u007b')])

@@ -31,7 +31,7 @@ export interface RoleSettings {
 
 export function settingsOfRole(hub: OpenHub, role: HubRole, own: AirflowEndpoint): RoleSettings {
   const endpoint = podEndpoint(hub, own)
-  const options = { ...settingsOptions(hub, role, endpoint), agentPort: undefined, page: undefined }
+  const options = { ...settingsOptions(hub, role, endpoint), agentPort: undefined }
   const { settings } = secretsSettings(options)
   const text =
     settings.find(({ key }) => key === 'backend_kwargs')?.value ??

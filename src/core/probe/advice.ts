@@ -1,5 +1,7 @@
 /** The checks that a probe's answers give besides the verdict on the lookups. Pure. */
 import { maskingWarning } from '../../airflow/masking.ts'
+import { wantsPlenumBackend } from '../../airflow/settings.ts'
+import { hasPage } from '../../hub/access/page-policy.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
@@ -88,10 +90,10 @@ function adviceFor(
       message: `could not look for rows in Airflow's database (${databaseError})`,
       hint: 'run `airflow db check` there',
     })
-  const unsaved = writerProblem(target, answer)
+  const unsaved = writerProblem({ hub, target }, answer)
   if (unsaved !== undefined) found.push({ code: 'airflow-writer', state: 'problem', workload, ...unsaved })
-  if (answer.writer?.pages !== undefined)
-    found.push({ code: 'airflow-pages', workload, ...pageAdvice()[answer.writer.pages] })
+  const pages = wantsPlenumBackend(hub.airflow) ? pageAdvice({ hub, target }, answer) : undefined
+  if (pages !== undefined) found.push({ code: 'airflow-pages', workload, ...pages })
   const unguarded = guardFinding(hub, answer)
   if (unguarded !== undefined) found.push({ code: 'airflow-backend', workload, ...unguarded })
   const masking = maskingWarning(airflow)
@@ -104,43 +106,74 @@ function adviceFor(
   return found
 }
 
-const ONLY_ROWS = "Airflow's Connections and Variables pages list only its database"
-const SAVES = 'A saved connection reaches Vault, and a save that Vault would hide is refused'
+const PAGES = "Airflow's Connections and Variables pages"
 
-const pageAdvice = () =>
-  ({
-    vault: { state: 'ok', message: "Airflow's Connections and Variables pages show and edit Vault", hint: null },
-    version: { state: 'ok', message: `${ONLY_ROWS} before Airflow 3.3. ${SAVES}`, hint: null },
-    'multi-team': { state: 'ok', message: `${ONLY_ROWS} with core.multi_team. ${SAVES}`, hint: null },
-    internals: {
-      state: 'warning',
-      message: `${ONLY_ROWS}, because Plenum does not know this version's routes. ${SAVES}`,
-      hint: "upgrade Plenum. The API server's log has the error",
-    },
-    files: {
-      state: 'warning',
-      message: `${ONLY_ROWS}, because its files are from an earlier Plenum release`,
-      hint: usualHint('deliverWriter'),
-    },
-    policy: {
-      state: 'warning',
-      message: `${ONLY_ROWS}, because role airflow-writer may not list entries. ${SAVES}`,
-      hint: `run ${plenum('apply')} with the \`operator\` role`,
-    },
-  }) as const
+function pageAdvice(
+  { hub, target }: Deployment,
+  { writer }: Answered,
+): (Advice & Pick<Observation, 'state'>) | undefined {
+  const saves = writer?.state === 'on'
+  const onlyRows = (state: 'ok' | 'warning', why: string, hint: string | null = null) => ({
+    state,
+    message: `${PAGES} list only its database ${why}${saves ? '. A saved connection reaches Vault' : ''}`,
+    hint,
+  })
+  switch (writer?.pages) {
+    case undefined:
+      return undefined
+    case 'vault': {
+      const edited = target.airflowWritesVariables === true ? '' : ', but only its connections'
+      return {
+        state: 'ok',
+        message: `${PAGES} show Vault${saves ? ` and edit it${edited}` : ', read-only'}`,
+        hint: null,
+      }
+    }
+    case 'version':
+      return onlyRows('ok', 'before Airflow 3.3')
+    case 'multi-team':
+      return onlyRows('ok', 'with core.multi_team')
+    case 'internals':
+      return onlyRows(
+        'warning',
+        "because Plenum does not know this version's routes",
+        "upgrade Plenum. The API server's log has the error",
+      )
+    case 'login':
+      return {
+        state: 'problem',
+        message: `${PAGES} show an error, because role airflow-page has no login there, or may not list entries`,
+        hint: usualHint('writerLogin'),
+      }
+    case 'files':
+    case 'no-role':
+      // The wheel may be all that Airflow has of Plenum.
+      return writer.pages === 'files' && hasPage(hub, target) && hub.airflow.backend === 'plenum'
+        ? onlyRows('warning', "because it lacks this release's plugin", usualHint('deliverWriter'))
+        : onlyRows('ok', 'because this set-up cannot deliver the login of role airflow-page')
+  }
+}
+
+const joinAsServer = (): string =>
+  `give the API server a Unix user of its own, join again with ${plenum('credentials join --api-user USER')}, and restart it`
 
 const UNSAVED = 'connections that are saved in Airflow cannot reach Vault'
 
-function writerProblem({ airflowWrites }: Deployment['target'], { writer }: Answered): Advice | undefined {
+function writerProblem({ hub, target }: Deployment, { writer }: Answered): Advice | undefined {
   if (writer?.state === 'exposed')
     return {
       message: 'DAG code can read the login that writes connections to Vault',
-      hint: `run ${plenum('adopt --allow-dirty')} and \`docker compose up -d\`, then replace the login with ${plenum('revoke role:airflow-writer')}`,
+      hint: `under Compose, run ${plenum('adopt --allow-dirty')} and \`docker compose up -d\`. On a host, run only the API server as its user. Then replace the login with ${plenum('revoke role:airflow-writer')}`,
     }
   if (writer?.state === 'no-login')
-    return { message: `${UNSAVED}, because this container lacks the writing login`, hint: usualHint('deliverWriter') }
-  if (writer?.state === 'off' && airflowWrites === true)
-    return { message: `${UNSAVED}, despite airflow_writes`, hint: usualHint('deliverWriter') }
+    return { message: `${UNSAVED}, because the API server lacks the writing login`, hint: usualHint('deliverWriter') }
+  if (writer?.state === 'off' && target.airflowWrites === true) {
+    const isOnHost = target.kind === 'remote' && hub.airflow.compose !== true && target.chartValues === undefined
+    return {
+      message: `${UNSAVED}, despite airflow_writes`,
+      hint: isOnHost ? joinAsServer() : usualHint('deliverWriter'),
+    }
+  }
   if (writer?.failure === undefined) return undefined
   return {
     message: `${UNSAVED}, because role airflow-writer cannot use Vault (${writer.failure.cause})`,

@@ -19,7 +19,7 @@ export type Source = (typeof SOURCES)[number]
 const DELIVERIES = ['skipped', 'unloaded', 'unlisted', 'old', 'unseen'] as const
 
 const WRITER_STATES = ['on', 'off', 'no-login', 'exposed', 'failed'] as const
-const PAGES = ['vault', 'version', 'multi-team', 'internals', 'files', 'policy'] as const
+const PAGES = ['vault', 'version', 'multi-team', 'internals', 'files', 'no-role', 'login'] as const
 
 const CAUSES = [
   'dns',

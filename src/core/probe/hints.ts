@@ -53,7 +53,7 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     `${removeOld()}, then upgrade the release`,
   ],
   deliverWriter: [
-    `run ${plenum('up')} (on a joined host, pull and join again), then \`docker compose up -d\`. If that does not help, run ${plenum('adopt --allow-dirty')} first`,
+    `run ${plenum('up')} (on a joined host, pull and join again), and restart Airflow. Under Compose, run \`docker compose up -d\`, and if that does not help, ${plenum('adopt --allow-dirty')} first`,
     adoptHint(),
   ],
   writerLogin: [`run ${plenum('up')} (on a joined host, join again)`, `run ${plenum('apply')}`],

@@ -7,7 +7,7 @@ import type { OpenHub } from './open-hub.ts'
 import { isSetUp, wasApplied } from './set-up.ts'
 
 /** Raise this when a release needs `plenum upgrade` to run on every Vault. */
-export const REVISION = 1
+export const REVISION = 2
 
 export interface Owner {
   readonly hub?: string
@@ -65,8 +65,8 @@ export async function wasAppliedUnrecorded({ hub, target, client }: HubInVault):
 }
 
 /** Whether the hub is in Vault with a lower revision. Undefined if the token may not read the record. */
-export async function needsUpgrade(at: HubInVault): Promise<boolean | undefined> {
+export async function needsUpgrade(at: HubInVault, revision: number = REVISION): Promise<boolean | undefined> {
   const owner = await readOwner(at, REPLACEABLE)
   if (owner === 'hidden') return undefined
-  return owner.environment === undefined ? wasAppliedUnrecorded(at) : (owner.revision ?? 0) < REVISION
+  return owner.environment === undefined ? wasAppliedUnrecorded(at) : (owner.revision ?? 0) < revision
 }

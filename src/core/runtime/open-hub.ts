@@ -39,6 +39,7 @@ import { serviceRecords } from './service/store.ts'
 import { findServed, type Served, serving, withWriterOutside } from './served.ts'
 import { loadCachedHub } from './hub-cache.ts'
 import { errorMessage } from '../../base/findings/coded-error.ts'
+import { withOwnStoreWrites } from './own-store.ts'
 import { withDefaultBackend } from './backend-choice.ts'
 import { isServiceCopy } from './service-copy.ts'
 import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
@@ -150,7 +151,7 @@ export function openHubText(
   // This command or another may move the stores while the hub is open.
   const data = (): string => (location.kind === 'unmoved' ? locateStores({ hub: loaded, config }) : location).folder
   const stores = findStores(data(), embeddedOf(loaded))
-  const run = withWriterOutside(runFolder(folder, environment, stores.first, data), config, folder)
+  const run = withWriterOutside(runFolder(folder, environment, stores.first, data), config, loaded)
   const isFormerDev = environment === 'dev' && stores.first === 'dev' && hasStore(run.home)
   const hub = isFormerDev ? withDev(loaded, observer) : loaded
   if (typeof references === 'object') requireProject(hub, references.project)
@@ -158,7 +159,7 @@ export function openHubText(
   if (target === undefined) throw unknownEnvironment(hub, environment)
   const hasMixedHistory = target.kind === 'embedded' && isMixed(data(), stores, environment)
   const served = findServed({ hub, config })
-  const open = withDefaultBackend({
+  const withBackend = withDefaultBackend({
     hub,
     environment,
     target,
@@ -174,6 +175,7 @@ export function openHubText(
     isUpgrading: options.isUpgrading,
     served,
   })
+  const open = withOwnStoreWrites(withBackend)
   return served?.environment === environment ? serving(open, served.host) : open
 }
 

@@ -63,13 +63,13 @@ export function outsideFolder(config: ConfigFolder, hubFolder: string): string {
   return join(dirname(config.serviceData), 'folders', digest.slice(0, 32))
 }
 
-/** Keeps the writing login away from containers that mount the checkout. */
-export function withWriterOutside(run: RunFolder, config: ConfigFolder, hubFolder: string): RunFolder {
+/** Keeps the writing login away from containers that mount the checkout. Those cannot reach the embedded server. */
+export function withWriterOutside(run: RunFolder, config: ConfigFolder, hub: Hub): RunFolder {
   const inside = run.credentials.bind(run)
   return Object.assign(run, {
     credentials: (environment: string, role: string) =>
-      role === WRITER
-        ? credentialFiles(join(outsideFolder(config, hubFolder), WRITER, environment))
+      role === WRITER && hub.environments.get(environment)?.kind !== 'embedded'
+        ? credentialFiles(join(outsideFolder(config, hub.folder), WRITER, environment))
         : inside(environment, role),
   })
 }

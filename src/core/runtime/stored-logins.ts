@@ -29,10 +29,13 @@ export function storesLogin(open: OpenHub, role: Role, requested: readonly Role[
   // A joined host gets its logins from its timer, outside the checkout.
   if (open.served?.host?.environment === environment) return false
   const { purpose } = role
-  // The page's login is delivered in the folder of the API server's role.
+  // The pages' login is delivered in the folder of the API server's role.
   if (purpose.kind === 'page') return storesLogin(open, { purpose: centralReader(hub) }, requested)
   const runsHere = servesContainers(open) || (isDevelopment(environment) && !keepsOwnLogin(target))
-  return runsHere && (isReader(purpose) || purpose.kind === 'writer' || purpose.kind === 'project')
+  return (
+    runsHere &&
+    (isReader(purpose) || (purpose.kind === 'writer' && hub.airflow.compose === true) || purpose.kind === 'project')
+  )
 }
 
 /** Returns the command, in backticks, that gives this machine the role's login. */

@@ -76,7 +76,6 @@ function ofLayout({ vault, teams, airflow }: Hub, target: VaultTarget): Setting[
     ['vault.namespace', remote?.namespace],
     ['vault folders', [vault.mount, vault.connections, vault.variables, vault.projects].join(' ')],
     ['teams', teams],
-    ['airflow.page', airflow.page],
     ['airflow_writes', target.airflowWritesVariables ? 'all' : target.airflowWrites],
     ...flattened('airflow.options', Object.fromEntries(airflow.options)),
     ['pipelines', remote?.pipelines],

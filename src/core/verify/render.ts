@@ -53,7 +53,7 @@ export function verifySummaryLines(report: VerifyReport): string[] {
     ...sum('team-ci', "team pipelines are blocked from other teams' folders"),
     ...ifPassed('shared', "the API server's role can read only entries that are shared with all teams"),
     ...ifPassed('writer', 'the role with which Airflow saves entries reaches only those that airflow_writes allows'),
-    ...ifPassed('page', 'the role for the Airflow plugin can list entries but cannot read values'),
+    ...ifPassed('page', "the role of Airflow's pages can list entries but cannot read values"),
     ...(statesOf('team').length > 0 && statesOf('airflow').length > 0
       ? ['the migration to team isolation is in progress: the `airflow` role can still read everything']
       : []),

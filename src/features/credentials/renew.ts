@@ -143,7 +143,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
   })
 }
 
-/** Naming a role asks for its first secret ID. The page comes first, because Airflow's files contain its login. */
+/** Naming a role asks for its first secret ID. `airflow-page` comes first, because Airflow's files contain its login. */
 function firstHoldings(hub: OpenHub, held: readonly Holding[], named: readonly string[]): Holding[] {
   const all = hub.target.kind === 'remote' ? accessOf(hub.hub, hub.target).roles : []
   const lacking = all.filter(

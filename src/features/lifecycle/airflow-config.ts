@@ -181,8 +181,8 @@ export const INSTALL_WHEEL =
   'Airflow does not start with these settings unless it can import plenum_airflow: install that wheel first (docs/reference/secrets-backend.md)'
 
 export const writesNeedAdopt = (): readonly [message: string, hint: string] => [
-  `only a compose project or a Helm chart that ${plenum('adopt')} has set up can save connections to Vault`,
-  `remove airflow_writes from this environment, and copy the edits from Airflow's UI with ${plenum('import airflow-db')}`,
+  `these settings cannot give the API server a login of its own, which airflow_writes needs`,
+  `remove airflow_writes from this environment, and edit entries with ${plenum('ui')}`,
 ]
 
 export function wheelNotes({ airflow }: Hub): string[] {

@@ -2,7 +2,7 @@
  * Defines a hub's roles and their policies, which `plan` compares with Vault. Pure.
  *
  *   plenum-<hub>-airflow             Airflow itself: all connections and variables
- *   plenum-<hub>-airflow-page        the web UI in Airflow (with `airflow.page`): ids and metadata, no values
+ *   plenum-<hub>-airflow-page        Airflow's Connections and Variables pages: IDs and metadata, no values
  *   plenum-<hub>-airflow-writer      Airflow's API server (with `airflow_writes`): writes connections, or variables too
  *   plenum-<hub>-project-<project>   a project's services: the project's service secrets
  *   plenum-<hub>-ci                  a pipeline that runs plan and apply
@@ -318,7 +318,7 @@ function contentOf(
     case 'shared':
       return ["Airflow's API server and scheduler: what is shared with all", airflowRules(hub, [SHARED])]
     case 'page':
-      return ['the Airflow plugin: reads ids and metadata, but no values', pageRules(hub)]
+      return ["Airflow's pages: the IDs and metadata of entries, but no values", pageRules(hub)]
     case 'writer':
       return ["Airflow's API server: the connections that people save", writerRules(hub, purpose.hasVariables === true)]
     case 'team': {

@@ -1,7 +1,7 @@
 /**
- * The policy that lets Plenum's Airflow plugin list entries. Pure.
+ * The policy with which Airflow's Connections and Variables pages list entries. Pure.
  *
- * Invariant: the plugin cannot read any value. It may read each project's index, but not the catalogs. Catalogs are
+ * Invariant: it cannot read any value. It may read each project's index, but not the catalogs. Catalogs are
  * Vault's copies of the declarations, and contain the literal values from plenum.yaml.
  *
  * The policy names each index by its full path. The wildcard `catalog/+/index` would be unsafe, because it also matches
@@ -14,9 +14,14 @@ import { changeListPath, indexPath, WHOLE_HUB } from '../formats/entry-index.ts'
 import type { Hub, VaultTarget } from '../hub.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-/** An adopted compose project has the plugin already. An external Vault gets the role only on request. */
-export function hasPage({ airflow }: Hub, target: VaultTarget | undefined): boolean {
-  return airflow.page ?? (target?.kind === 'service' && airflow.compose === true && wantsPlenumBackend(airflow))
+/** The role exists wherever Plenum's backend does, and its login can be delivered. */
+export function hasPage({ airflow, teams }: Hub, target: VaultTarget | undefined): boolean {
+  if (!wantsPlenumBackend(airflow)) return false
+  const login = target?.kind === 'remote' ? target.airflowAuth : undefined
+  if (login !== undefined) return login.kind !== 'external'
+  // An agent's clients get no login, and the pods of isolated teams would share the API server's.
+  const hasAgent = target?.agent?.ports[teams === 'apart' ? 'airflow-shared' : 'airflow'] !== undefined
+  return !hasAgent && (teams !== 'apart' || target?.chartValues === undefined)
 }
 
 export function pageRules(hub: Hub): PolicyRule[] {
@@ -34,7 +39,7 @@ export function pageRules(hub: Hub): PolicyRule[] {
   ]
 }
 
-export function indexReadingRules({ name: hub, vault: { mount }, projects }: Hub): PolicyRule[] {
+function indexReadingRules({ name: hub, vault: { mount }, projects }: Hub): PolicyRule[] {
   const names = [WHOLE_HUB, ...projects.map(({ name, vaultName = name }) => vaultName)]
   return [
     {

@@ -14,7 +14,7 @@ export function checkAirflowWrites({ draft: { hub }, findings }: RuleContext): v
         {
           code: 'hub-airflow-writes',
           text: `Airflow cannot write to Vault ${why}`,
-          hint: `change that, or remove airflow_writes and copy the edits from Airflow's UI with ${plenum('import airflow-db')}`,
+          hint: `change that, or remove airflow_writes and edit entries with ${plenum('ui')}`,
         },
       )
   }
@@ -27,7 +27,8 @@ export function obstacleToWriting({ teams, airflow }: Hub, target: VaultTarget):
     return target.airflowAuth && apiServerLogin(target.airflowAuth)
       ? undefined
       : "unless airflow_auth lists the API server's own service account, whose name must end in api-server or webserver"
-  if (airflow.compose !== true) return `outside a compose project or a Helm chart that ${plenum('adopt')} has set up`
+  if (target.kind === 'service' && airflow.compose !== true)
+    return `until ${plenum('adopt')} has set up the compose file`
   const hasOtherLogin = target.agent?.ports['airflow'] ?? (target.kind === 'remote' ? target.airflowAuth : undefined)
   return hasOtherLogin === undefined ? undefined : 'unless it logs in with its own AppRole credentials'
 }

@@ -21,7 +21,6 @@ export function checkExternalLogin({ draft: { hub }, findings }: RuleContext): v
 function conflictsOf(hub: Hub, { agent }: VaultTarget): string[] {
   const conflicts: string[] = []
   if (hub.teams !== undefined) conflicts.push('`teams`, which needs a role for each team')
-  if (hub.airflow.page === true) conflicts.push('`airflow.page`, which needs its own role')
   if ((agent?.ports['airflow'] ?? agent?.image) !== undefined)
     conflicts.push("an agent for Airflow, which logs in with Plenum's role")
   if (envVarsOf(hub, { kind: 'airflow' }).length > 0)

@@ -668,11 +668,6 @@ const WRONG: readonly Case[] = [
     `error hub-airflow-auth at ${AIRFLOW_AUTH}`,
   ],
   [
-    'an external login with the page in Airflow',
-    airflowAuth('external').replace('airflow: {', 'airflow: { page: true,'),
-    `error hub-airflow-auth at ${AIRFLOW_AUTH}`,
-  ],
-  [
     'an external login with environment variables for Airflow',
     `${project('secrets: { s: { external: true } }\nenv_vars: { API_KEY: { secret: s } }')}\nenvironments: { prod: { vault: ${EXTERNAL} } }`,
     `error hub-airflow-auth at ${AIRFLOW_AUTH}`,

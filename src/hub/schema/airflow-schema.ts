@@ -39,12 +39,8 @@ const section = z
       description:
         'Whether the compose file refers to `.plenum/compose`, so that each machine chooses the environment that its containers read. `plenum adopt` sets it.',
     }),
-    page: z.boolean().optional().meta({
-      description:
-        "Adds a page to the Airflow UI that lists connections and variables. Plenum generates the page's settings and its Vault role. That role cannot read values. Default: true for a local Vault in an adopted compose project.",
-    }),
     ui_url: nonEmpty.optional().meta({
-      description: "URL of Plenum's web UI, used for links from the Airflow UI. Default: http://127.0.0.1:8190.",
+      description: "URL of Plenum's web UI, to which Airflow's menu links. Default: http://127.0.0.1:8190.",
       examples: ['https://plenum.example.com'],
     }),
   })

@@ -335,7 +335,7 @@ const environment = z
       .optional()
       .meta({
         description:
-          "Whether Airflow's UI and REST API change this Vault: `true` for connections, `all` for variables too. Only for a compose project or a Helm chart. `plenum adopt` sets `all` for a local Vault.",
+          "Whether Airflow's UI and REST API change this Vault: `true` for connections, `all` for variables too. Otherwise they show Vault's entries read-only. Default: `all` for the embedded server. `plenum adopt` sets `all` for the Vault service, and asks for an external Vault.",
       }),
     chart_values: nonEmpty.optional().meta({
       description:

@@ -118,7 +118,7 @@ async function createHub(teams: string): Promise<EntriesHub> {
     projects: isApart ? PROJECTS : PROJECTS.replace(/, shared: \{.*?\}/, ''),
   })
   const written = parse(hub.text('plenum.yaml'))
-  Object.assign(written.airflow, { page: true, options: { 'api.secret_key': 'other/listed' } })
+  Object.assign(written.airflow, { options: { 'api.secret_key': 'other/listed' } })
   if (!isApart) {
     Object.assign(written.airflow, { compose: true, backend: 'plenum' })
     written.environments.dev.airflow_writes = 'all'

@@ -27,12 +27,11 @@ ${environments}projects:
   return folder
 }
 
-it.each([false, true])('names no environment (page: %s)', async (page) => {
-  const folder = await adopted({ airflow: `  page: ${page}\n` })
+it('names no environment', async () => {
+  const folder = await adopted({})
   const text = filesOf(folder)['compose.yaml']
   expect(text).toContain('./.plenum/compose/airflow')
   expect(text).not.toMatch(/\bdev\b/)
-  expect(text).not.toContain('AIRFLOW__PLENUM__PAGE')
   expect((await adopt(folder, QUICK)).status).toBe('unchanged')
 })
 

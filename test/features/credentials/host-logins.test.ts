@@ -258,7 +258,7 @@ it('replaces the login and credentials of a host that is invited again, without 
 it("delivers the page's login and env_vars, and a team's own role", async () => {
   const projects =
     'shop: { secrets: { api: { key: { generate: {} } } }, env_vars: { API_KEY: { secret: api, field: key } } }'
-  const hub = await new TeamsHub().declare({ projects, airflow: { version: '3.3', provider: '4.8', page: true } }).up()
+  const hub = await new TeamsHub().declare({ projects, airflow: { version: '3.3', provider: '4.8' } }).up()
   const [central, team] = [await joined(hub, 'a'), await joined(hub, 'b', 'team-shop')]
   await renewAirflowHost(central.loginFile, { signal, pids: [] })
   expect(JSON.parse(central.read('page_login.json')).secret_id).toBe(central.read('airflow-page/secret_id'))

@@ -44,7 +44,7 @@ describe('verify', () => {
       join(place.hub, 'plenum.yaml'),
       `version: 1
 hub: demo
-airflow: { version: "3.3", provider: "4.8", backend: provider, page: true, compose: true }
+airflow: { version: "3.3", provider: "4.8", backend: plenum, compose: true }
 environments:
   dev: { vault: service, agent: { ports: { project-shop: 8301 } } }
 projects:

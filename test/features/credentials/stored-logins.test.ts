@@ -106,7 +106,7 @@ const lasting = async () =>
 
 it('stores and issues no lasting login with `up`, `adopt`, `import` or `harden`, also without the maintenance service', async () => {
   const text = readFileSync(join(folder, 'plenum.yaml'), 'utf8')
-  put('plenum.yaml', text.replace(', maintenance: { skip: [backup] }', '').replace('"4.8"', '"4.8", page: true'))
+  put('plenum.yaml', text.replace(', maintenance: { skip: [backup] }', ''))
   expect(await plenum('up --dry-run')).not.toMatch(/secret ID|airflow\.env/)
   const { verify, airflow } = JSON.parse(await plenum('up --yes --json -q'))
   expect(airflow.elsewhere).toEqual(['airflow'])
@@ -122,7 +122,7 @@ it('stores and issues no lasting login with `up`, `adopt`, `import` or `harden`,
   expect(await plenum('verify', 1)).toContain('role airflow has no live secret ID')
 })
 
-it("stores a named role's login, with its page's, and keeps only those until they are deleted", async () => {
+it("stores a named role's login, with that of its pages, and keeps only those until they are deleted", async () => {
   await plenum('credentials renew airflow --dry-run')
   expect(stored()).toEqual([])
   await plenum('credentials renew airflow')
@@ -143,7 +143,7 @@ it("stores a named role's login, with its page's, and keeps only those until the
 })
 
 it("hands Airflow's login to a managed service, and no other", async () => {
-  const text = readFileSync(join(folder, 'plenum.yaml'), 'utf8').replace('page: true', 'backend: wheel')
+  const text = readFileSync(join(folder, 'plenum.yaml'), 'utf8').replace('"4.8"', '"4.8", backend: wheel')
   put('plenum.yaml', text.replace(/address: "[^"]+"/, '$&, airflow_address: "https://vault.example.com:8200"'))
   expect(await plenum('airflow config astro --dry-run')).toContain('issue a secret ID')
   expect(stored()).toEqual([])

@@ -59,27 +59,24 @@ def credential_folder() -> str | None:
     return path and os.path.dirname(path)
 
 
+def plugin_folder() -> str:
+    """The folder with plugin.json and the plugin's logins. If the kwargs are inline, it is the one with this package."""
+    return POD_FOLDER if IS_IN_POD else credential_folder() or str(Path(__file__).parents[1])
+
+
 def plugin_settings() -> dict[str, Any]:
     """A compose file names no environment, so the plugin's settings are in the folder that its containers mount."""
-    folder = POD_FOLDER if IS_IN_POD else credential_folder()
-    if folder is None:
-        return {}
     try:
-        with open(os.path.join(folder, "plugin.json"), "rb") as file:
+        with open(os.path.join(plugin_folder(), "plugin.json"), "rb") as file:
             return dict(json.load(file))
     except FileNotFoundError:
         return {}
 
 
 def writer_kwargs_file() -> str:
-    """Only the API server has this file: /run/plenum-writer is a mount of its own."""
-    return f"{credential_folder()}-writer/backend_kwargs.json"
-
-
-def page_setting(key: str) -> str:
-    from airflow.configuration import conf
-
-    return str(conf.get("plenum", key, fallback="") or plugin_settings().get(key, ""))
+    """Only the API server has this file. Under Compose, /run/plenum-writer is a mount of its own."""
+    beside = os.path.join(plugin_folder(), "writer_login.json")
+    return beside if os.path.exists(beside) else f"{plugin_folder()}-writer/backend_kwargs.json"
 
 
 class KwargsFile:

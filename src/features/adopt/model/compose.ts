@@ -31,7 +31,8 @@ export const BACKEND_SETTING: RegExp = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_
 /** The variables that the wiring itself may change. */
 export const WIRING: RegExp = /^(?:PYTHONPATH$|_PIP_ADDITIONAL_REQUIREMENTS$|(?:AIRFLOW__)?PLENUM_)/
 
-const PAGE_SETTING = 'AIRFLOW__PLENUM__PAGE'
+/** The settings of the page that Plenum had up to 0.4.0. */
+const PAGE_SETTING = /^AIRFLOW__PLENUM__(?:PAGE|UI_URL)$/
 
 export function environmentOf(yaml: SharedYaml, service: string): Map<string, string> {
   const keys = ['services', service, 'environment']
@@ -155,7 +156,7 @@ function wireService(yaml: SharedYaml, name: string, wiring: ComposeWiring): voi
 function dropOtherWiring(yaml: SharedYaml, name: string, wiring: ComposeWiring): void {
   const at = (...keys: string[]): string[] => ['services', name, ...keys]
   for (const setting of environmentOf(yaml, name).keys())
-    if ((BACKEND_SETTING.test(setting) || setting === PAGE_SETTING) && !wiring.settings.has(setting))
+    if ((BACKEND_SETTING.test(setting) || PAGE_SETTING.test(setting)) && !wiring.settings.has(setting))
       setEnvironment(yaml, name, setting, undefined)
   const isOld = (path: string): boolean =>
     /\.plenum\/(?:credentials\/[^/]+\/airflow(?:\/container\b.*)?|compose\/(?:env\/airflow\.env|airflow\b.*))$/.test(

@@ -17,8 +17,8 @@ import {
   requireInvitable,
 } from '../../../core/hosts/invite.ts'
 import type { HostLookups } from '../../../core/hosts/login-file.ts'
-import { writerSettings } from '../../../core/credentials/plugin-files.ts'
-import { credentialFiles, MOUNTED, WRITER } from '../../../core/runtime/credential-files.ts'
+import { pluginSettings } from '../../../core/credentials/plugin-files.ts'
+import { credentialFiles, MOUNTED } from '../../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../../core/runtime/open-hub.ts'
 import { declaredLocations, lookupFolders } from '../../../core/switch-over/vault-values.ts'
@@ -71,7 +71,7 @@ export async function inviteAirflowHost(
     const endpoint = endpointForClients(hub, session.endpoint)
     const folder = folderOnHost(hub, roles, endpoint, options)
     const files = templatesOf(filesOfRole(folder), folder.files.folder)
-    const compose = hub.hub.airflow.compose === true ? composeDetails(hub, folder, roles.writer) : undefined
+    const compose = hub.hub.airflow.compose === true ? composeDetails(hub, folder) : undefined
     // The host lists connections and variables itself, which keeps the invitation of a large hub small.
     const locations = declaredLocations(hub.hub, roles.reader).filter(({ kind }) => kind === 'env' || kind === 'option')
     const values = { locations, generation: providerOf(hub.hub.airflow.provider).generation }
@@ -157,7 +157,7 @@ function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRo
 
 function folderOnHost(
   hub: OpenHub,
-  { reader, page }: { readonly reader: HubRole; readonly page: HubRole | undefined },
+  { reader, page, writer }: Record<'page' | 'writer', HubRole | undefined> & { readonly reader: HubRole },
   endpoint: AirflowEndpoint,
   { observer }: OperationOptions,
 ): RoleFolder {
@@ -182,16 +182,18 @@ function folderOnHost(
     options,
     envVars: listedVariables(hub.hub, reader.purpose),
     settingsFiles: [files.settings],
-    pageLogin: page && loginOf(page),
+    plugin: {
+      settings: pluginSettings(hub, page !== undefined),
+      pageLogin: page && loginOf(page),
+      writing: writer && { login: loginOf(writer), folder: MOUNTED.writer },
+    },
     hasPod: false,
     services: [],
   }
 }
 
-function composeDetails(hub: OpenHub, folder: RoleFolder, writer: HubRole | undefined): ComposeDetails {
-  const writing = writer && { login: { role: WRITER, ...PLACEHOLDER }, folder: MOUNTED.writer }
-  const plugin = { writer: writerSettings(hub), writing }
-  const all = filesOfRole({ ...folder, plugin, target: { ...hub.target, containers: true } })
+function composeDetails(hub: OpenHub, folder: RoleFolder): ComposeDetails {
+  const all = filesOfRole({ ...folder, target: { ...hub.target, containers: true } })
   const templatesIn = (parent: string): FileTemplate[] =>
     templatesOf(
       all.filter(({ path }) => isInside(parent, path)),

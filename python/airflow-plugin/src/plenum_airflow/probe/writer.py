@@ -1,4 +1,4 @@
-"""Reports whether a connection that is saved in this container can reach Vault, and whether tasks have that login."""
+"""Reports what Airflow's pages show, whether their saves reach Vault, and whether tasks have the login for that."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import os
 from importlib import import_module, metadata
 from typing import Any
 
-from ..config import POD_FOLDER, credential_folder, plugin_settings, writer_kwargs_file
+from ..config import credential_folder, plugin_settings, writer_kwargs_file
 from .env_vars import MOUNTED_FOLDER
 from .settings import component_processes
 from .vault import VaultWatch, failure_of
@@ -15,39 +15,42 @@ RUN_DAGS = {"scheduler", "worker", "triggerer", "dag-processor", "standalone"}
 
 
 def writer_state(component: str, watch: VaultWatch) -> dict[str, Any] | None:
-    """Returns None if the workload has nothing to do with saving."""
-    is_on, has_login = "writer" in plugin_settings(), os.path.exists(writer_kwargs_file())
-    is_container, is_pod = credential_folder() == MOUNTED_FOLDER, credential_folder() == POD_FOLDER
-    if "vault" in plugin_settings().get("writer", {}):
+    """Returns None if the workload has nothing to do with the pages."""
+    settings = plugin_settings()
+    writer, has_login = settings.get("writer"), os.access(writer_kwargs_file(), os.R_OK)
+    is_container = credential_folder() == MOUNTED_FOLDER
+    if writer and "vault" in writer:
         # Every pod has these kwargs. Vault decides by the service account.
         has_login = component == "api-server"
-    if has_login and (component != "api-server" or (is_container and any(component_processes(RUN_DAGS)))):
+    runs_dags = component != "api-server" or (is_container and any(component_processes(RUN_DAGS)))
+    if has_login and runs_dags and not (writer or {}).get("isOwnStore"):
         return {"state": "exposed"}
-    if component not in ("api-server", "all") or not (is_on or is_container or is_pod):
+    # The lookups have reported a failure already.
+    if component not in ("api-server", "all") or watch.failed_login or watch.unreachable:
         return None
-    if not (is_on and has_login):
-        return {"state": "no-login" if is_on else "off"}
-    if not any(metadata.distributions(name="plenum_plugin")):
-        return {"state": "off"}
-    # The lookups have reported this already.
-    if watch.failed_login or watch.unreachable:
-        return None
+    has_plugin = any(any(metadata.distributions(name=name)) for name in ("plenum_plugin", "plenum-airflow"))
+    if not (has_plugin and "command" in settings):
+        return {"state": "off", "pages": "files"}
+    found: dict[str, Any] = {"state": "off" if not writer else "on" if has_login else "no-login"}
     try:
-        # The first reads of a save, by the workload's own copy of the writer.
-        import_module("plenum_airflow.writer.save").open_vault(plugin_settings()["writer"]).revoked_values()
-        pages = _pages()
+        if found["state"] == "on":
+            # The first reads of a save.
+            import_module("plenum_airflow.writer.save").open_vault(writer).revoked_values()
     except Exception as error:
         return {"state": "failed", "failure": failure_of(error)}
-    return {"state": "on", "pages": pages}
+    return {**found, "pages": _pages(settings)}
 
 
-def _pages() -> str:
+def _pages(settings: dict[str, Any]) -> str:
     """Returns `vault` if Airflow's pages show Vault's entries, and otherwise what prevents that."""
-    settings = plugin_settings()["writer"]
-    if "view" not in settings:
-        return "files"
     router = import_module("plenum_airflow.view.install").load_router()
     if isinstance(router, str):
         return router
-    call = import_module("plenum_airflow.view.call")
-    return "vault" if call.open_view(settings, call.CONNECTIONS) else "policy"
+    if "view" not in settings:
+        return "no-role"
+    try:
+        vault = import_module("plenum_airflow.viewer").open_viewer(settings["view"], "variable")
+        vault.send("get", "metadata", f"{vault.folder}/plenum-view-check", params={"list": "true"})
+    except Exception:  # The pages show the reason.
+        return "login"
+    return "vault"

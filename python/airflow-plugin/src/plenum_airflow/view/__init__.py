@@ -1,1 +1,1 @@
-"""Makes Airflow's Connections and Variables pages show and edit Vault. See docs/decisions/0079-airflows-pages.md."""
+"""Makes Airflow's Connections and Variables pages show Vault, and edit it with `airflow_writes`. See docs/decisions/0079-airflows-pages.md."""

@@ -8,7 +8,6 @@ Invariant: a request is refused as a whole, before its first write.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from shlex import quote
 from typing import Any
 
 from airflow.models.variable import Variable
@@ -17,10 +16,10 @@ from sqlalchemy.exc import IntegrityError
 
 from ..spellings import other_spelling
 from ..writer.decide import Change, Entry, Refusal, is_recorded
-from ..writer.fields import Data, changed_fields, data_of, is_equal
+from ..writer.fields import FIELDS, Data, changed_fields, data_of, is_equal
 from ..writer.rows import decrypted
 from ..writer.save import Save, Step
-from . import decide
+from . import decide, read_only
 from .call import VARIABLES, Call, is_in_vault
 from .scratch import rows_of, scratch
 
@@ -29,24 +28,26 @@ from .scratch import rows_of, scratch
 class Plan:
     steps: list[Step] = field(default_factory=list)
     hidden_rows: list[str] = field(default_factory=list)
-    """The rows of entries that are deleted."""
+    """The deleted rows that an entry hides."""
     old_rows: list[str] = field(default_factory=list)
     """The other rows to delete."""
-    variables: list[Data] = field(default_factory=list)
-    """The variables to save as rows."""
+    rows: list[Data] = field(default_factory=list)
+    """The rows to save, decrypted."""
 
 
 def change(call: Call) -> Any:
     kind, table, ids = call.kind, call.kind.model.__table__, _named_ids(call)
-    entries = call.read(ids, to_change=True)
-    shown = {name: call.shown(name, entry) for name, entry in entries.items() if is_in_vault(entry)}
-    if kind is VARIABLES and not shown:
-        return call.airflow()
-    if "post_body" in call.arguments and shown:
-        raise Refusal(f"Vault already has {ids[0]}. Edit it instead.")
     locking = table.select().where(table.c[kind.column].in_(ids)).with_for_update()
     rows = rows_of(kind, call.arguments["session"], locking)
+    if rows and not call.may_write and call.endpoint.__name__.startswith("delete_"):
+        return call.airflow()
+    entries = call.read(ids, to_change=True)
+    shown = {name: call.shown(name, entry) for name, entry in entries.items() if is_in_vault(entry)}
+    if not shown and (kind is VARIABLES or not call.may_write):
+        return call.airflow()
     copies = {**rows, **{name: {**row, "is_encrypted": False} for name, row in shown.items()}}
+    if "post_body" in call.arguments and shown:
+        copies = {}
     with scratch(kind, [{**row, "id": None} for row in copies.values()]) as session:
         before = rows_of(kind, session, table.select())
         try:
@@ -86,33 +87,43 @@ def _named_ids(call: Call) -> list[str]:
 
 
 def _plan_row(call: Call, plan: Plan, name: str, entry: Entry | None, new: Data | None) -> None:
-    if new is not None and call.kind is VARIABLES:
-        plan.variables.append(new)
+    if new is None:
+        plan.old_rows.append(name)
         return
-    plan.old_rows.append(name)
-    if new is not None:
-        other = other_spelling("connection", name)
-        if other and is_in_vault(call.vault.read_value(other)):
-            raise Refusal(f"Tasks get Vault's {other} for this ID. Edit that one instead.")
-        plan.steps.append(decide.created(name, entry, new, call.settings))
+    other = other_spelling(call.kind.name, name)
+    if other and is_in_vault(call.read([other]).get(other)):
+        raise Refusal(f"Tasks get Vault's {other} for this ID. Edit that one instead.")
+    if call.kind is VARIABLES or not call.may_write:
+        plan.rows.append(new)
+    else:
+        plan.old_rows.append(name)
+        plan.steps.append(decide.created(name, entry, new, call.settings["writer"]))
 
 
 def _plan_entry(call: Call, plan: Plan, name: str, entry: Entry, old: Data, new: Data | None, row: Data | None) -> None:
-    kind, hub = call.kind, call.settings["hub"]
-    if new is not None and not decide.is_changed(kind.name, old, new):
-        return
-    if kind is VARIABLES and not call.settings["view"]["editsVariables"]:
-        raise Refusal(
-            f"Tasks get {name} from Vault. Run `plenum {'remove' if new is None else 'set'} {quote(name)}`, or set "
-            "`airflow_writes: all` in plenum.yaml to change Vault's variables here."
-        )
+    kind, hub = call.kind, call.view["hub"]
     if new is None:
-        plan.steps.append(decide.deleted(kind.name, name, entry, hub, has_row=row is not None))
+        try:
+            if not call.may_write:
+                raise read_only.refusal(call, name, is_deletion=True)
+            plan.steps.append(decide.deleted(kind.name, name, entry, hub))
+        except Refusal:
+            # A hidden row can always be deleted, even if its entry stays.
+            if row is None:
+                raise
         plan.hidden_rows += [name] if row else []
         return
+    if not decide.is_changed(kind.name, old, new):
+        return
+    if not call.may_write or "post_body" in call.arguments:
+        if read_only.is_stored(call, name, old, new):
+            return
+        if call.may_write:
+            raise Refusal(f"Vault already has {name}. Edit it instead.")
+        raise read_only.refusal(call, name, is_deletion=False)
     step = (decide.edited_variable if kind is VARIABLES else decide.edited_connection)(name, entry, old, new, hub)
     for version in decide.versions_from_outside(entry):
-        older, newer = (call.vault.read_value(name, one).data for one in (version - 1, version))
+        older, newer = (call.writer.read_value(name, one).data for one in (version - 1, version))
         if older is not None and newer is not None:
             decide.require_not_back(
                 step, version, changed_fields(newer, older), call.arguments.get("update_mask") or ()
@@ -136,7 +147,7 @@ def _is_copied(call: Call, name: str, entry: Entry, row: Data) -> bool:
     data = {"value": row["val"]} if call.kind is VARIABLES else data_of(row)
     if source in ("import", "sync") and not changed_fields(data, entry.data or {}):
         return True
-    return source == "sync" and is_recorded(Change(name, data, None), entry, call.vault.sync_key())
+    return source == "sync" and is_recorded(Change(name, data, None), entry, call.writer.sync_key())
 
 
 def _execute(call: Call, plan: Plan) -> None:
@@ -145,15 +156,23 @@ def _execute(call: Call, plan: Plan) -> None:
     def delete_rows(ids: list[str]) -> None:
         session.execute(table.delete().where(table.c[kind.column].in_(ids)))
 
-    save = Save(call.settings, call.user.get_name(), kind.name)
-    save.plan(plan.steps)
+    save = Save(call.settings["writer"], call.user.get_name(), kind.name) if plan.steps else None
+    if save:
+        save.plan(plan.steps)
     if plan.hidden_rows:
         # Otherwise tasks would get such a row between the two deletions, or after a crash.
         delete_rows(plan.hidden_rows)
         session.commit()
     delete_rows(plan.old_rows)
-    for row in plan.variables:
-        Variable.set(row["key"], row["val"], row["description"], session=session)
+    for row in plan.rows:
+        if kind is VARIABLES:
+            Variable.set(row["key"], row["val"], row["description"], session=session)
+        else:
+            delete_rows([row["conn_id"]])
+            session.add(kind.model(**{name: row[name] for name in ("conn_id", *FIELDS)}))
+    if save is None:
+        session.commit()
+        return
     save.write()
     try:
         session.commit()

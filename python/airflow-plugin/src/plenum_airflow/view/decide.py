@@ -8,7 +8,7 @@ from collections.abc import Container, Mapping
 from shlex import quote
 from typing import Any
 
-from ..page.records import parse_record
+from ..records import parse_record
 from ..writer.decide import Entry, Refusal, is_of_hub, require_no_team, require_valid_id, require_writable
 from ..writer.fields import Data, changed_fields, data_of, edited, is_distinctive, is_equal, leaves, tree_of
 from ..writer.marks import MAX_VALUE_BYTES, Marks, ownership
@@ -32,7 +32,7 @@ def created(name: str, entry: Entry | None, row: Data, settings: Mapping[str, An
 
 
 def without_row(entry: Entry) -> Marks:
-    """Without these marks, `plenum sync` does not expect a row."""
+    """Removes the marks that tie an entry to a row."""
     return {key: None for key in entry.marks if key.startswith("sync-") or key == "plenum-version"}
 
 
@@ -70,10 +70,9 @@ def edited_variable(name: str, entry: Entry, before: Data, after: Data, hub: str
     return Step(name, entry, data, {"description": description})
 
 
-def deleted(kind: str, name: str, entry: Entry, hub: str, *, has_row: bool) -> Step:
+def deleted(kind: str, name: str, entry: Entry, hub: str) -> Step:
     if not entry.is_revoked and not (is_of_hub(entry, hub) and entry.marks.get("source") in (SOURCE, "sync")):
-        row = f" To delete the row that it hides, run `airflow {kind}s delete {quote(name)}`." if has_row else ""
-        raise Refusal(f"{name} was put into Vault outside Airflow. Run `plenum remove {quote(name)}`.{row}")
+        raise Refusal(f"{name} was put into Vault outside Airflow. Run `plenum remove {quote(name)}`.")
     require_writable(kind, name, entry, hub)
     return Step(name, entry, None)
 

@@ -11,20 +11,42 @@ import re
 from collections.abc import Container
 from typing import Any
 
+from ..records import number, parse_record
+from ..timestamps import unix_ms
 from ..writer.decide import Entry
 from ..writer.fields import EMPTY, Data, tree_of
-from ..writer.marks import SERVER
+from ..writer.marks import OMITTED, SERVER
 
 MASK = "***"
 REVOKED = "Revoked in Vault. Run plenum revoke to see what is left to do."
+READ_ONLY = "In Vault, and read-only here."
 
 # A token has a longer run of letters, or mixes cases and digits.
 WORD = re.compile(r"(?:[A-Z]?[a-z]{1,15}|[A-Z]{1,15})?[0-9]{0,4}")
 
 
-def shown_variable(key: str, entry: Entry) -> Data:
-    description = REVOKED if entry.is_revoked else entry.marks.get("description") or None
+def shown_variable(key: str, entry: Entry, *, is_read_only: bool) -> Data:
+    default = READ_ONLY if is_read_only else None
+    description = REVOKED if entry.is_revoked else entry.marks.get("description") or default
     return {"key": key, "val": MASK, "description": description, "is_encrypted": True, "team_name": None}
+
+
+def described_connection(conn_id: str, entry: Entry) -> Data:
+    """From the summary in the metadata, which `hub/connection-summary.ts` defines. Any other field may be set."""
+    summary, version = parse_record(entry.marks.get("plenum-change-connection")), entry.version
+    written = (1, version, unix_ms(entry.versions[str(version)]["created_time"]))
+    if tuple(map(summary.get, ("v", "version", "at"))) != written:
+        summary = {"host": MASK}
+    return {
+        "conn_id": conn_id,
+        "conn_type": str(summary.get("type") or "unknown"),
+        "description": f"{READ_ONLY} Only its type, host and port are shown.",
+        "host": str(summary.get("host") or "").replace(OMITTED, MASK) or None,
+        **dict.fromkeys(("login", "schema", "password"), MASK),
+        "port": number(summary.get("port")) or None,
+        "extra": json.dumps({"hidden": MASK}),
+        "team_name": None,
+    }
 
 
 def shown_connection(conn_id: str, data: Data, plain_keys: Container[str], *, is_revoked: bool) -> Data:

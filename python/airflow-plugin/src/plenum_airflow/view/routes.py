@@ -22,7 +22,7 @@ from sqlalchemy import event
 
 from ..config import plugin_settings
 from ..writer.request import current_request
-from .call import CONNECTIONS, VARIABLES, Call, Kind, open_view
+from .call import CONNECTIONS, VARIABLES, Call, Kind
 from .change import change
 from .masks import masked_log
 from .read import get_one, get_page, test_stored
@@ -71,16 +71,15 @@ def build_router() -> APIRouter:
 def _wrap(endpoint: Callable[..., Any], kind: Kind, handler: Handler, outcome: str) -> Callable[..., Any]:
     @functools.wraps(endpoint)
     def answer(plenum_user: Any, **arguments: Any) -> Any:
-        request, settings = current_request.get(), plugin_settings().get("writer", {})
+        request, settings = current_request.get(), plugin_settings()
         if request is None:
             raise RuntimeError("Plenum's middleware did not see this request")
         # Airflow lets every user send a bulk request that names nothing.
         is_empty = "request" in arguments and not any(action.entities for action in arguments["request"].actions)
+        if is_empty or "view" not in settings:
+            return endpoint(**arguments)
         with request.refusing(outcome):
-            vault = None if is_empty else open_view(settings, kind)
-            if vault is None:
-                return endpoint(**arguments)
-            return handler(Call(kind, settings, vault, plenum_user, endpoint, arguments))
+            return handler(Call(kind, settings, plenum_user, endpoint, arguments))
 
     signature = inspect.signature(endpoint, eval_str=True)
     user = inspect.Parameter("plenum_user", inspect.Parameter.KEYWORD_ONLY, annotation=GetUserDep)
@@ -91,5 +90,5 @@ def _wrap(endpoint: Callable[..., Any], kind: Kind, handler: Handler, outcome: s
 @event.listens_for(Log, "before_insert")  # type: ignore[untyped-decorator]
 def _mask_log(_mapper: Any, _connection: Any, target: Any) -> None:
     """Airflow logs a host and a login as they were typed, and either may be a secret."""
-    if target.event in HANDLERS and "writer" in plugin_settings():
+    if target.event in HANDLERS and "view" in plugin_settings():
         target.extra = masked_log(target.extra)

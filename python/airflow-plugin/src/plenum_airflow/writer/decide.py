@@ -1,8 +1,4 @@
-"""
-Decides what a saved or deleted row does to its entry. Pure.
-
-The ownership rules are those of `features/sync/model/decide.ts`. Where sync would report a conflict, the save is refused.
-"""
+"""Decides what a saved or deleted row does to its entry. Pure."""
 
 from __future__ import annotations
 
@@ -80,16 +76,12 @@ def is_recorded(change: Change, entry: Entry, key: str) -> bool:
 def data_after(change: Change, entry: Entry, hub: str, key: str) -> Data | None:
     """Returns what the entry must contain, or None if it must not exist."""
     name, before, after = change.id, change.before, change.after
-    if after is None and not (is_of_hub(entry, hub) and entry.marks.get("source") == "sync"):
-        return entry.data
-    require_writable("connection", name, entry, hub)
     if after is None:
-        if entry.data is None or is_recorded(change, entry, key) or not changed_fields(before, entry.data):
-            return None
-        raise Refusal(
-            f"Vault has other values for {name} than this row ever saved. To delete the entry, run "
-            f"`plenum remove {name}` first. To delete only the row, run `airflow connections delete {name}`."
-        )
+        # Deleting a row always succeeds. The entry goes with it only if that row created it.
+        is_own = is_of_hub(entry, hub) and entry.marks.get("source") == "sync" and not _is_unfinished(entry)
+        is_same = entry.data is None or is_recorded(change, entry, key) or not changed_fields(before, entry.data)
+        return None if is_own and is_same else entry.data
+    require_writable("connection", name, entry, hub)
     new = tree_of(after)
     if new is None:
         raise Refusal(f"The extra field of {name} must be a JSON object.", 400)

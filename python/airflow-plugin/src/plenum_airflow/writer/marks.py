@@ -1,8 +1,7 @@
 """
 Computes an entry's custom metadata after a save. Pure.
 
-The formats are defined in `hub/formats/marks.ts`, `hub/formats/change-records.ts`, `hub/connection-summary.ts` and
-`features/sync/model/record.ts`.
+The formats are defined in `hub/formats/marks.ts`, `hub/formats/change-records.ts` and `hub/connection-summary.ts`.
 """
 
 from __future__ import annotations

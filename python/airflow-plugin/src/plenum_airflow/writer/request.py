@@ -33,7 +33,7 @@ class Request:
             except (Denied, Unavailable) as error:
                 raise Refusal(f"{error}. Run `plenum status`.", 503) from None
         except Refusal as refusal:
-            command = plugin_settings()["writer"]["command"]
+            command = plugin_settings().get("command", "plenum {}")
             reason = re.sub(r"(?<=`)plenum ([^`]*)", lambda found: command.format(found[1]), str(refusal))
             raise self.refuse(f"{outcome}. {reason}", refusal.status) from None
 

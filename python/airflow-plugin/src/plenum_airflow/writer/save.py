@@ -40,12 +40,12 @@ class Step:
 
 
 def open_vault(settings: Mapping[str, Any], kind: str = "connection") -> Vault:
-    if settings.get("format") != 1:
+    if settings.get("format") != 2:
         raise Refusal("Plenum was upgraded. Restart Airflow's API server.", 503)
     # A pod logs in with its service account, so its kwargs have no credential.
     kwargs = settings.get("vault") or read_kwargs(writer_kwargs_file())
     if kwargs is None:
-        raise Refusal("This container has no login for writing to Vault. Run `plenum verify` to see why.", 503)
+        raise Refusal("The API server has no login for writing to Vault. Run `plenum verify` to see why.", 503)
     return Vault(kwargs, settings["hub"], kind)
 
 
@@ -95,7 +95,7 @@ class Save:
                 raise Refusal(f"{error}. Run `plenum status`.{rest}", 503) from None
 
     def finish(self) -> None:
-        """Call this after the commit. Any earlier, a running `plenum sync` would take the old row for an edit."""
+        """Call this after the commit."""
         for step in self._steps:
             try:
                 if marks := self._final_marks(step):
@@ -104,11 +104,11 @@ class Save:
                 log.warning("Plenum saved %s, but could not record the change: %s", step.id, error)
         lists: dict[str, list[str]] = {}
         for step in self._steps:
-            if step.written and "view" in self._settings:
+            if step.written:
                 project = step.marks.get("project") or step.entry.marks.get("project")
-                lists.setdefault(self._settings["view"]["changeLists"].get(project, "_hub"), []).append(step.id)
+                lists.setdefault(self._settings["changeLists"].get(project, "_hub"), []).append(step.id)
         for name, ids in lists.items():
-            # A policy from an earlier release lacks this permission. The next apply renews the index anyway.
+            # The next apply renews the index anyway.
             with suppress(Conflict, Denied, Unavailable):
                 self._vault.note_changes(name, ids)
 

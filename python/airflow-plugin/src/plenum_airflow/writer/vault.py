@@ -1,4 +1,4 @@
-"""The writer's requests to Vault. They raise Denied, Unavailable or Refusal."""
+"""The plugin's requests to Vault. They raise Denied, Unavailable or Refusal."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from hvac import exceptions
 
 from ..client import Client, Denied, is_absent
 from ..hang_up import is_hang_up
-from ..page.records import items, parse_record, record
+from ..records import items, parse_record, record
 from ..timestamps import is_live, unix_ms
 from .decide import Entry, Refusal
 from .fields import Data
@@ -43,18 +43,19 @@ class Vault:
 
     def __init__(self, kwargs: dict[str, Any], hub: str, kind: str) -> None:
         self._client = Client(VaultBackend(**kwargs).vault_client)
-        self.mount, self._records = kwargs["mount_point"], f"plenum/{hub}"
-        self.folders: Any = {one: kwargs[f"{one}s_path"] for one in ("connection", "variable")}
-        self.folder: str = self.folders[kind]
+        self.mount, self.records = kwargs["mount_point"], f"plenum/{hub}"
+        self.folder: str = kwargs[f"{kind}s_path"]
 
-    def read(self, name: str, with_value: bool = True) -> Entry:
-        """Without its value, an entry that exists has empty data."""
+    def describe(self, name: str) -> Entry:
+        """Reads only metadata. An entry that exists has empty data."""
         metadata = self.send("get", "metadata", f"{self.folder}/{name}") or {"current_version": 0}
-        version, marks = metadata["current_version"], metadata.get("custom_metadata") or {}
-        if not with_value:
-            return Entry(version, marks, {} if is_live(metadata, time.time() * 1000) else None)
-        entry = self.read_value(name)
-        return Entry(entry.version or version, marks, entry.data, entry.is_revoked, metadata.get("versions") or {})
+        marks, data = metadata.get("custom_metadata") or {}, {} if is_live(metadata, time.time() * 1000) else None
+        return Entry(metadata["current_version"], marks, data, versions=metadata.get("versions") or {})
+
+    def read(self, name: str) -> Entry:
+        described, entry = self.describe(name), self.read_value(name)
+        version = entry.version or described.version
+        return Entry(version, described.marks, entry.data, entry.is_revoked, described.versions)
 
     def read_value(self, name: str, version: int = 0) -> Entry:
         """Takes one request, and returns no marks."""
@@ -86,7 +87,7 @@ class Vault:
 
     def note_changes(self, list_name: str, names: list[str]) -> None:
         """Tells the readers of an index which of its rows are outdated, as `core/store/change-list.ts` does."""
-        path, paths = f"{self._records}/catalog/{list_name}/changes", [f"{self.folder}/{name}" for name in names]
+        path, paths = f"{self.records}/catalog/{list_name}/changes", [f"{self.folder}/{name}" for name in names]
         for _ in range(ATTEMPTS):
             found = self.send("get", "data", path)
             version = found["metadata"]["version"] if found else 0
@@ -100,8 +101,8 @@ class Vault:
         raise Conflict
 
     def sync_key(self) -> str:
-        """Returns the key of sync's digests in hexadecimal, and creates it as `features/sync/model/sync-key.ts` does."""
-        path = f"{self._records}/sync"
+        """Returns the key of the rows' digests in hexadecimal, and creates it if necessary."""
+        path = f"{self.records}/sync"
         found = self.send("get", "data", path)
         if found is None:
             # The role may not update the key, so losing a race is a denial.
@@ -110,12 +111,12 @@ class Vault:
                 self.send("post", "data", path, json={"data": {"key": key}, "options": {"cas": 0}})
             found = self.send("get", "data", path)
         if found is None or "key" not in found["data"]:
-            raise Refusal(f"The key at {path} in Vault is missing. Run `plenum sync --once` to see what to do.")
+            raise Refusal(f"The key at {path} in Vault is missing. Ask the hub's operator to restore it.")
         return base64.b64decode(found["data"]["key"]).hex()
 
     def revoked_values(self) -> list[Data]:
         """Returns the records that `core/replaced/revoked.ts` describes."""
-        folder = f"{self._records}/revoked/airflow"
+        folder = f"{self.records}/revoked/airflow"
         names = (self.send("get", "metadata", folder, params={"list": "true"}) or {}).get("keys", [])
         return [found["data"] for name in names if (found := self.send("get", "data", f"{folder}/{name}"))]
 
