@@ -143,7 +143,7 @@ const TABLE = parseTable({
   'features/doctor/cli': 'features/adopt features/adopt/cli',
   'features/doctor/model':
     'airflow airflow/db airflow/detect core/kubernetes hub sources/dags sources/read node:path zod',
-  'features/entries': 'features/revoke features/rotate',
+  'features/entries': 'features/credentials features/revoke features/rotate',
   'features/entries/cli': 'features/adopt',
   'features/import': 'features/doctor',
   'features/init': 'features/adopt features/doctor features/import',
@@ -164,7 +164,7 @@ const TABLE = parseTable({
   'features/test/model': 'airflow airflow/db airflow/detect core/probe core/verify core/workloads hub',
   'features/ui': 'features/adopt features/entries features/monitor features/publish features/test',
   'features/ui/cli': 'features/lifecycle/cli',
-  'features/upgrade': 'features/admin features/adopt features/lifecycle features/publish',
+  'features/upgrade': 'features/admin features/adopt features/doctor features/lifecycle features/publish',
   'features/uses': 'features/doctor',
   // The web UI build fails if any code that it imports from these parts needs Node.
   web: 'airflow core/access core/apply core/backups core/people core/replaced core/runtime core/store hub server/policy vault preact',

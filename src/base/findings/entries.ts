@@ -8,6 +8,11 @@ export const ENTRIES = {
     happened: 'the entry is known to the hub, but its value is missing from Vault or was deleted',
     fix: 'write the value with `plenum apply` or `plenum add`, or restore it with `plenum restore`',
   },
+  'entry-no-row': {
+    happened:
+      "`plenum remove --to-database` could not give tasks the variable from Airflow's database, so it stays in Vault",
+    fix: 'follow the hint. Airflow must be running, and `airflow_location` must say where',
+  },
   'entry-exists': {
     happened: 'an entry with the new id already exists',
     fix: 'choose another id, or change the existing entry with `plenum edit`',

@@ -28,7 +28,10 @@ import { planAdoption, type Planned, type PlanOptions } from './plan/plan.ts'
 import { requireAdoptionAccess } from './write/write-files.ts'
 import { requireRemovable } from './plan/old-values.ts'
 import { requirePodsServed } from './trial/pods-served.ts'
-import { removableRows, removeRows, type RemoveRowsOptions } from './write/remove-rows.ts'
+import { removeRows } from './write/remove-rows.ts'
+import { planRows } from './plan/rows.ts'
+import { warnOfWriters } from './model/row-users.ts'
+import { rowUsesOf } from '../doctor/index.ts'
 import type { RowsOutcome } from './model/old-rows.ts'
 import { saveProbeConsent } from './wiring/record-location.ts'
 import { type AdoptionVerification, loadBefore, verifyAdoption } from './trial/verify.ts'
@@ -42,7 +45,7 @@ import type { Proposal, ConfirmationOptions } from './project/proposal.ts'
 import { proposalOf, findingsOf, servicesOf } from './summary/propose.ts'
 import { writeOrRevert } from './write-or-revert.ts'
 
-export interface AdoptOptions extends PlanOptions, ConfirmationOptions, RemoveRowsOptions {
+export interface AdoptOptions extends PlanOptions, ConfirmationOptions {
   /** The Python interpreter used to load the DAGs. Must have Airflow installed. */
   readonly airflow?: string | undefined
   /** Whether the user confirmed in advance. A run that changes nothing does not call `approve`. */
@@ -68,7 +71,7 @@ export interface Adoption extends Proposal, Verdict {
   /** In a dry run, whether the steps in `left` would keep a real run from changing anything. */
   readonly wouldStop?: boolean
   readonly proof: AdoptionVerification | undefined
-  /** Present if the user asked to delete the replaced rows of Airflow's database. */
+  /** Present if adopt tried to delete the replaced rows of Airflow's database. */
   readonly rows?: RowsOutcome | undefined
   /** The pods that `--remove-old` saw reading from Vault. */
   readonly pods?: readonly string[] | undefined
@@ -113,14 +116,16 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
         { ...options, removeOld: false, kubectl: true },
       ).left,
     )
-  const oldRows = removeOld ? removableRows(planned, options).map(({ id }) => id) : []
+  const { deleted } = planRows(planned, options)
+  const oldRows = deleted.map(({ id }) => id)
   const edits = await project.edits()
   if (edits.length > 0 && options.dryRun !== true && options.allowDirty !== true) project.requireClean(false)
   const changes = await planVaultChanges(planned, options)
   if (options.overwrite !== true) requireOwnRoles(planned.survey.early, planned.hub, changes)
   if (options.overwrite !== true) requireOwnPolicies(planned.survey.inPlace, changes)
   await requireReleaseUnchanged(planned, changes, options)
-  const isIdle = edits.length + changes.length + oldRows.length === 0
+  // `--remove-rows` is its own confirmation.
+  const isIdle = edits.length + changes.length === 0 && (oldRows.length === 0 || options.removeRows === true)
   // Skip verification for a Helm project that needs no changes. The project may be a fresh clone, which has no Vault
   // credentials. The user can run `plenum verify --kubectl` instead.
   const proves =
@@ -132,6 +137,9 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const consent = isConfirmed || options.trust === true ? planned.probeConsent : undefined
   const permissions = [
     ...(consent ? [{ where: 'trust', text: `verify, why and test may run ${consent.target}` }] : []),
+    ...(oldRows.length > 0 && project.deployment.kind === 'compose'
+      ? [{ where: 'database', text: 'the running Airflow services will be recreated before the rows are deleted' }]
+      : []),
     ...(airflow
       ? [{ where: 'proof', text: `the DAGs will be loaded with ${airflow}, which executes their code` }]
       : []),
@@ -139,6 +147,9 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const proposal = { ...proposalOf(planned, { edits, changes, secrets, permissions }), oldRows }
   const { vault } = proposal
   options.show(proposal)
+  // An imported file that loses the moved entries no longer writes them.
+  const writes = rowUsesOf(planned.survey.facts).filter(({ imports }) => !imports || !project.draft.isChanged(imports))
+  warnOfWriters(writes, planned.hub.hub.entries, planned.hub, options.observer)
   if (!isIdle) requireAdoptionAccess(planned, edits)
   const services = after.flatMap(({ name, readsHub }) => (readsHub ? name : []))
   const { answers, unasked } = planned.survey.observed
@@ -161,7 +172,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   if (objections.length > 0) return stopped(planned, objections)
   if (consent !== undefined) saveProbeConsent(planned.hub, consent, options.observer)
   await prove()
-  const rows = removeOld || verdict(proof).adopted ? await removeRows(planned, options) : undefined
+  const rows = removeOld || verdict(proof).adopted ? await removeRows(planned, deleted, options) : undefined
   // The service needs no `plenum up`, unless plenum.yaml has values that were never applied.
   const needsUp = planned.hub.target.kind === 'service' && proof?.isVerified === false && proof.lacksValuesOnly
   const next = connection === undefined ? [] : [...(needsUp ? [commandLine('up')] : []), ...connection.next()]

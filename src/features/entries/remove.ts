@@ -6,8 +6,8 @@
 import { existsSync, rmSync } from 'node:fs'
 import { findNamed, type NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { isPrivateStore } from '../../core/reconcile/private-store.ts'
-import { type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { type DeclaredEntry, overridePath, setValue, writtenAt } from '../../hub/index.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import {
@@ -36,21 +36,29 @@ import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { removeEnvVar } from './env-var.ts'
 import { oldRowNotes } from './old-row.ts'
+import { prepareHandBack } from './to-database.ts'
 import { COMMENT_KINDS } from '../../hub/edit/entry-comment.ts'
 import { entryCommentAt, setEntryComment } from '../../hub/edit/yaml-edit.ts'
 import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, savedDeclarationPath, saveDeclaration } from './saved-declarations.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
+export interface RemoveOptions extends ChangeOptions {
+  /** Hands a variable back to Airflow's database, in this environment only. */
+  readonly toDatabase?: boolean | undefined
+}
+
 /** @throws {CommandError | ProblemsError | VaultError} */
-export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions): Promise<EntryChanged> {
+export function removeEntry(hub: OpenHub, name: string, options: RemoveOptions): Promise<EntryChanged> {
   return inSession(hub, options, 'change', async (session) => {
     const { entry, variable } = await findNamed(session, name)
-    return variable === undefined ? removeIn(session, entry, options) : removeEnvVar(session, variable, options)
+    if (variable === undefined) return removeIn(session, entry, options)
+    if (options.toDatabase === true) throw usageError("--to-database applies only to Airflow's variables")
+    return removeEnvVar(session, variable, options)
   })
 }
 
-export async function removeIn(session: Session, entry: Entry, options: ChangeOptions): Promise<EntryChanged> {
+export async function removeIn(session: Session, entry: Entry, options: RemoveOptions): Promise<EntryChanged> {
   const { declared, stored } = entry
   if (declared === undefined && !isLive(stored)) throw entryMissingError(session, entry)
   await requireChangeable(session, entry)
@@ -65,7 +73,9 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       hint: 'change or remove those references first',
     })
   const edits = new FileEdits(session)
-  const written = declared === undefined ? [] : writtenPlaces(session, edits, declared)
+  const handBack = options.toDatabase === true ? await prepareHandBack(session, entry) : undefined
+  const isExcluded = handBack !== undefined && declared !== undefined && excludeHere(session, edits, declared)
+  const written = declared === undefined || isExcluded ? [] : writtenPlaces(session, edits, declared)
   const places = written.map((place) => ({ ...place, before: edits.text(place.file) }))
   for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
   const branch = written[0] && (await isPrivateStore(session)) ? otherBranchWith(session, written[0]) : undefined
@@ -91,12 +101,15 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
           : [
               `branch ${branch} still declares this entry, and loses it too. To keep it there, delete only its lines from plenum.yaml`,
             ]),
-        ...(await oldRowNotes(session, entry)),
+        ...(handBack?.notes ?? (await oldRowNotes(session, entry))),
         ...twinsNotRemoved(session, entry),
-        ...forOtherEnvironments(session, edits, elsewhere),
+        ...(isExcluded
+          ? [`other environments keep the entry in Vault: ${session.environment} gets an override that leaves it out`]
+          : forOtherEnvironments(session, edits, elsewhere)),
       ],
+      ...(handBack?.writeRow && { announce: handBack.writeRow }),
       undo:
-        stored === undefined || isRevokedVersion(stored.customMetadata, versionOf(entry))
+        stored === undefined || isExcluded || isRevokedVersion(stored.customMetadata, versionOf(entry))
           ? null
           : commandLine(`restore ${nameOf(session, entry)} ${versionOf(entry)}`),
       save() {
@@ -111,6 +124,19 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
     },
     options,
   )
+}
+
+/** Leaves the entry out of this environment. Returns false, without an edit, if no other one shares the declaration. */
+function excludeHere(session: Session, edits: FileEdits, declared: DeclaredEntry): boolean {
+  const { hub, environment } = session
+  const overridden = edits.elsewhere()
+  const isShared = [...hub.environments.keys()].some(
+    (name) => name !== environment && overridden.get(name)?.leftOut?.has(`variable:${declared.id}`) !== true,
+  )
+  if (!isShared || declared.override?.isOnlyHere === true) return false
+  const { file, keys } = overridePath(hub, declared, environment)
+  edits.edit(file, (text) => setValue(text, keys, null))
+  return true
 }
 
 /** Undeletes the entry's newest version. The token does not need permission to read that version. */

@@ -20,6 +20,7 @@ import {
   type UndoIndex,
 } from '../../sources/clean-up/index.ts'
 import { createRowReader, type ServiceReader, type TextFile } from '../../sources/read/index.ts'
+import { isSetting } from '../../sources/read/setting-variables.ts'
 import { addressOf } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
@@ -33,6 +34,7 @@ import { requireStackServed } from './compose/served.ts'
 import { declaredEntries } from './declared-entries.ts'
 import { openText } from './files.ts'
 import { changesByFinish } from './finish-lookups.ts'
+import { findListings } from './listings.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import { findPodFiles, findReaders, type FoundReaders } from './readers.ts'
 import { openImport } from './selection.ts'
@@ -170,12 +172,14 @@ async function cleanUpNow(
   const database = await openRows(opened, options)
   try {
     const readers = { ...findReaders(opened, options), podFiles: findPodFiles(opened, hub.hub.folder, options) }
-    const first = await finishPlan(hub, opened, { equal, readers, database }, options)
+    const listedAt = database === undefined ? () => undefined : await findListings(hub, opened, options)
+    const facts = { equal, readers, database, listedAt }
+    const first = await finishPlan(hub, opened, facts, options)
     const changes = await changesByFinish(hub, opened, first, options)
     const plan =
       changes.length === 0
         ? first
-        : await finishPlan(hub, opened, { equal, readers: { ...readers, changes }, database }, options)
+        : await finishPlan(hub, opened, { ...facts, readers: { ...readers, changes } }, options)
     tell({ kind: 'planned', plan, services: readers.services })
     if (plan.rows.length === 0 && plan.files.length === 0) return { plan, outcome: undefined, isApproved: true }
     if (options.dryRun === true || !(await approve({ kind: 'execute', plan })))
@@ -206,16 +210,23 @@ interface FinishFacts {
   readonly equal: ReadonlySet<string>
   readonly readers: FoundReaders
   readonly database: AirflowDatabase | undefined
+  readonly listedAt: (id: string) => string | undefined
 }
 
 async function finishPlan(
   hub: OpenHub,
   opened: OpenedImport,
-  { equal, readers, database }: FinishFacts,
+  { equal, readers, database, listedAt }: FinishFacts,
   { finish = 'blank' }: ImportOptions,
 ): Promise<FinishPlan> {
-  const { entries } = opened.selection
   const declared = declaredEntries(hub.hub)
+  const before = new Set(opened.hub.current?.hub.entries.map(({ kind, id }) => `${kind}:${id}`))
+  // An adoption leaves the rows of settings alone, so they are not missing from Vault.
+  const entries = opened.selection.entries.filter((one) => {
+    const subject = `${one.kind}:${one.id}`
+    const isRow = one.origins.every(({ place }) => place.kind === 'row')
+    return equal.has(subject) || before.has(subject) || !isRow || !isSetting(one)
+  })
   const files = new Map(
     filesToEdit(entries).map((path): [string, TextFile] => [path, { ...openText(path), shown: shown(path) }]),
   )
@@ -232,7 +243,7 @@ async function finishPlan(
       readers: readers.texts,
       reread: opened.reread,
     },
-    rows: database === undefined ? undefined : await rowsOf(opened, database, finish),
+    rows: database === undefined ? undefined : { ...(await rowsOf(opened, database, finish)), listedAt },
   })
 }
 

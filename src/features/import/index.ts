@@ -2,7 +2,7 @@
 export { portsOf } from './clean-up-ports.ts'
 export { databaseOfStack, KEY_IN_VAULT, openInStack } from './compose/database.ts'
 export { recreateAirflow } from './compose/recreate.ts'
-export { requireStackServed } from './compose/served.ts'
+export { requireStackServed, rowsNeeded } from './compose/served.ts'
 export { componentOf, enterTemporary } from './compose/enter.ts'
 export {
   composeArgs,

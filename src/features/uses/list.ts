@@ -101,9 +101,9 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
       warn(
         observer,
         visible(
-          `variable ${one.id} is written at ${abridged(places, 3)}, but tasks get Vault's value and never see the write`,
+          `variable ${one.id} is written at ${abridged(places, 3)}, but tasks get Vault's value, so the write fails or has no effect`,
         ),
-        `to let DAGs own it, copy it to Airflow's database, then run ${plenum(`remove variable:${visible(one.id)}`)}`,
+        `to let DAGs own it, run ${plenum(`remove variable:${visible(one.id)} --to-database`)}`,
       )
   }
   return shown

@@ -53,6 +53,8 @@ export interface FinishRows {
   readonly read: (row: RawRow) => RowReading
   /** Returns a row's columns after the clean-up, or undefined if the row is to be deleted. */
   readonly becomes: (row: RawRow) => Columns | undefined
+  /** Returns the place where a DAG finds this variable by listing the rows. */
+  readonly listedAt?: (id: string) => string | undefined
 }
 
 export interface FileEdit {

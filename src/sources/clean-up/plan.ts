@@ -122,6 +122,8 @@ function planRows(
     if (row === undefined) return leave('gone', 'the row no longer exists')
     const reading = rows.read(row)
     if (reading.kind === 'blanked') return leave('gone', 'an earlier clean-up already emptied the row')
+    const lister = row.table === 'variable' ? rows.listedAt?.(row.key) : undefined
+    if (lister !== undefined) return leave('still-read', `${lister} lists the rows, and would not find it in Vault`)
     const isSame =
       reading.kind === 'found' &&
       reading.found.id === one.entry.id &&

@@ -54,9 +54,10 @@ export interface Use extends Step {
   readonly id: string
   /**
    * How the code uses the id. `read` fetches the value directly, `named` passes the id to an operator or hook,
-   * `template` is a Jinja reference, and `written` changes the value.
+   * `template` is a Jinja reference, and `written` changes the value. `listed` finds the variable among the rows of
+   * Airflow's database, where no secrets backend is asked.
    */
-  readonly how: 'read' | 'named' | 'template' | 'written'
+  readonly how: 'read' | 'named' | 'template' | 'written' | 'listed'
   /** The name of the function, operator or hook that uses the id. */
   readonly by: string
   readonly hasDefault: boolean

@@ -6,7 +6,16 @@ import type { Leak, OwnClient, TaskPython, Use } from './facts.ts'
 import { argument, inSameScope, type Follower, type Value } from './follow.ts'
 import { type LaunchFacts, launchOf, taskDefaultsOf } from './launches.ts'
 import { isId, takesConnection } from './names.ts'
-import { accessesOf, createdBy, lastOf, namedBy, namedIn, type Reference, storeOf } from './references.ts'
+import {
+  accessesOf,
+  createdBy,
+  lastOf,
+  namedBy,
+  namedIn,
+  type Reference,
+  rowAccessesOf,
+  storeOf,
+} from './references.ts'
 import { type Call, type Expression, type Item, type Module, type Pair, type Scope, UNKNOWN } from './scopes.ts'
 import { secretIn } from './secrets.ts'
 import { modulesOf } from './survey.ts'
@@ -208,6 +217,7 @@ class Gatherer {
     const into = call.into !== undefined && isId(call.into) ? call.into : undefined
     for (const one of wrapped)
       this.#use([one], at, one.how === 'read' ? { by: last, how: 'named', isWrapped: true, into } : { by: last })
+    this.#use(rowAccessesOf(this.#code, this.#here, call, name), at)
     const store = storeOf(this.#code, this.#here, call, name)
     if (store !== undefined) this.#facts.clients.push({ store, ...this.#place(at) })
     const python = taskPythonOf(this.#code, this.#here, call, name)

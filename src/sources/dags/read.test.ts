@@ -9,6 +9,16 @@ const usesIn = async (text: string, path = 'dags/a.py') =>
 describe('finding the entries that code uses', () => {
   it.each([
     ['Variable.get(key="a")', 'variable a'],
+    ['P = "feed_"\nVariable.keys(prefix=P)\nVariable.keys()', 'variable feed_*, variable *'],
+    ['from airflow.models import Variable\nsession.query(Variable.key)', 'variable *'],
+    ['from pulp import Variable\nsession.query(Variable)', ''],
+    ['session.execute(text("select key from public.variable"))', 'variable *'],
+    ['hook.run("SELECT * FROM variable_costs", conn)', ''],
+    [
+      'BashOperator(bash_command="airflow variables set a 1 && airflow connections add $ID")',
+      'variable a, connection *',
+    ],
+    ['raise ValueError("first run airflow variables set a VALUE")', ''],
     ['async def f():\n    await Variable.aset("a", await Variable.aget("b"))', 'variable a, variable b'],
     ['async def f():\n    await BaseHook.aget_hook("a")', 'connection a'],
     ['P = "sea"\nVariable.get(f"{P}_{x}_key")', 'variable sea_*_key'],

@@ -8,6 +8,7 @@ import { placeLaunches } from './launches.ts'
 import { IN_DAG_FOLDER, mountedPath } from './mounts.ts'
 import { placesIn } from './positions.ts'
 import { readPython } from './read-python.ts'
+import { listing, SELECTS_VARIABLES } from './references.ts'
 import { reachable } from './survey.ts'
 import { isYamlDag, mentionsInJinja, readYamlDag } from './templates.ts'
 import type { FilePosition } from '../../base/findings/index.ts'
@@ -66,8 +67,10 @@ function readOther(
     isYaml && isYamlDag(text)
       ? readYamlDag(text)
       : { mentions: isTemplate ? [...mentionsInJinja(text)] : [], dags: [], errorAt: undefined }
+  const query = path.endsWith('.sql') ? text.search(SELECTS_VARIABLES) : -1
+  const all = query < 0 ? mentions : [...mentions, { ...listing('SQL'), at: query }]
   return {
-    uses: mentions.map(({ at, ...one }) => ({ ...one, ...placeOf(at), atParseTime: one.how === 'read', dags })),
+    uses: all.map(({ at, ...one }) => ({ ...one, ...placeOf(at), atParseTime: one.how === 'read', dags })),
     error: errorAt === undefined ? undefined : placeOf(errorAt),
   }
 }

@@ -43,6 +43,11 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
   if (VARIABLE.test(name)) return found('variable', 'read', key, hasDefault)
   if (ENVIRONMENT.test(name)) return found('environment', 'read', key, hasDefault)
   if (LOOKUP.test(name)) return found('connection', 'read', key)
+  if (/\bVariable\.a?keys$/.test(name)) {
+    const prefix = argument(step, 0, 'prefix')
+    const starts = prefix === undefined ? ['*'] : idsOf(code, inSameScope(here, prefix))
+    return starts.map((start) => listing(lastOf(name, 2), start.replace(/\*?$/, '*')))
+  }
   if (/\bVariable\.(?:a?set|update|a?delete)$/.test(name))
     return found('variable', 'written', key).map((one) =>
       suggestsSecret(one.id)
@@ -70,6 +75,37 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
   return named.length === 0
     ? found('connection', 'read')
     : named.map((one) => ({ ...one, how: 'read', by: lastOf(name, 2) }))
+}
+
+export const listing = (by: string, id = '*'): Reference => ({
+  kind: 'variable',
+  id,
+  how: 'listed',
+  by,
+  hasDefault: false,
+})
+
+export const SELECTS_VARIABLES: RegExp = /\b(?:FROM|JOIN)\s+(?:\w+\.)?["`]?variable\b(?![.\w])/i
+const RUNS_SQL = /^(?:execute|text|run|read_sql(?:_query)?|get_(?:records|first|pandas_df|df))$/
+const WRITES_ROW = /\bairflow +(?:(variable)s +set|connections +add) +["']?([^\s"']+)/g
+
+/** Returns what a call does with the rows of Airflow's database through a query or a shell command. */
+export function rowAccessesOf(code: Follower, here: Value, call: Call, name: string): Reference[] {
+  const by = lastOf(name)
+  const textOf = (it: Expression | undefined): string => (it ? code.textsOf(inSameScope(here, it)).join('\n') : '')
+  const named = (keyword: string): Expression | undefined => call.pairs.find((one) => one.name === keyword)?.value
+  const isModel = (it: Expression): boolean =>
+    /^airflow\.models\b.*\.Variable(?:\.\w+)?$/.test(code.nameOf(inSameScope(here, it)))
+  if (/^(?:query|select)$/.test(by) && call.values.some(isModel)) return [listing(by)]
+  if (SELECTS_VARIABLES.test(textOf(named('sql') ?? (RUNS_SQL.test(by) ? call.values[0] : undefined))))
+    return [listing(by)]
+  return [...textOf(named('bash_command')).matchAll(WRITES_ROW)].map(([, variable, id = '']) => ({
+    kind: variable === undefined ? 'connection' : 'variable',
+    id: /^\w[\w.*-]*$/.test(id) ? id : '*',
+    how: 'written',
+    by,
+    hasDefault: false,
+  }))
 }
 
 /**

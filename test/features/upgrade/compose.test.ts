@@ -36,6 +36,14 @@ it.each([
   expect(sample.read('.env').replaceAll(/["']/g, '')).toBe(ORIGINAL['.env'].replace('kanary-2', token))
 })
 
+it('names the scripts that write an entry, before it changes anything', async () => {
+  const sample = sampleOf('0.4.0-embedded')
+  writeFileSync(join(sample.cwd, 'init.sh'), 'airflow variables set tide_token "$T"\nairflow variables set other 1\n')
+  const said = await sample.plenum('upgrade --dry-run')
+  expect(said).toMatch(/init.sh:1 writes variable tide_token[^]*`plenum remove variable:tide_token --to-database`/)
+  expect(said).not.toContain('init.sh:2')
+})
+
 it('refuses the old store on a branch from before the upgrade, until that is upgraded too', async () => {
   const sample = sampleOf('0.4.0-embedded')
   const files = ['plenum.yaml', 'compose.yaml'].map((name) => [join(sample.cwd, name), sample.read(name)])

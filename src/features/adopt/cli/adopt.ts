@@ -14,7 +14,7 @@ import { showSecrets, showUnmovable, showNames } from './secrets-output.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
-import { askYesNo, confirmed } from '../../../terminal/question.ts'
+import { askYesNo } from '../../../terminal/question.ts'
 import { type Screen, withMessage } from '../../../terminal/screen.ts'
 import type { AdoptFlags } from './options.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
@@ -39,11 +39,11 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
       signal,
       observer: all || dryRun ? showingPlans(screen, all) : withoutPlans(screen),
       show(proposal) {
-        const { oldRows = [] } = proposal
-        if (oldRows.length > 0) screen.print(visible(`Rows to delete from Airflow's database: ${oldRows.join(', ')}`))
         hidden = all || dryRun ? undefined : proposal
         if (hidden === undefined) showProposal(proposal, screen, true)
         else showSummary(proposal, screen)
+        const { oldRows = [] } = proposal
+        if (oldRows.length > 0) screen.print(visible(`Rows to delete from Airflow's database: ${oldRows.join(', ')}`))
         if (proposal.files.length > 0) showServices(proposal, screen)
         showReaders(proposal, screen)
         showAlertConnections(proposal, screen)
@@ -51,15 +51,6 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
         isShown = true
       },
       mayRun: (setting) => may(`Run the command in ${visible(setting)} to read Airflow's database?`),
-      approveRows: async (ids) =>
-        !yes &&
-        screen.interactive &&
-        confirmed(
-          visible(
-            `Recreate the running Airflow services, and delete the database rows of ${someOf(ids)} once Airflow gets them from Vault?`,
-          ),
-          screen.io,
-        ),
       async approve() {
         if (hidden !== undefined && !yes && (await may('Show the diff first?'))) showProposal(hidden, screen, true)
         return ask('Apply these changes to Vault and the files?', yes, screen)
@@ -85,12 +76,12 @@ function withoutPlans(screen: Screen): Observer {
   return { person: screen.person, tell: (event) => (event.kind === 'planned' ? undefined : screen.tell(event)) }
 }
 
-function results({ status, adopted, files, compared, proof, pods }: Adoption): string[] {
+function results({ status, adopted, files, vault, compared, proof, pods }: Adoption): string[] {
   const { lookups, services, asked, unasked } = compared
   const lines = [
     status === 'done'
       ? files.length === 0
-        ? 'Updated Vault. No files were changed.'
+        ? `${vault.length > 0 ? 'Updated Vault. ' : ''}No files were changed.`
         : `Changed ${plural(files.length, 'file', 'files')}. Run ${plenum('adopt --undo')} to revert.`
       : status === 'planned' || !adopted
         ? 'Nothing was changed.'

@@ -1,5 +1,6 @@
 /** `plenum adopt -e ENV` on a host whose Airflow is not connected yet, and its part of `credentials join --compose`. */
 import { usageError } from '../../../base/findings/failure.ts'
+import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
@@ -14,6 +15,7 @@ import { withPassingLogin } from '../../login/cli/index.ts'
 import { adoptHost, type HostAdoption, type HostChanges } from '../host/adopt-host.ts'
 import { todayOfClone } from '../host/compare-clone.ts'
 import type { Unconnected } from '../host/recognise.ts'
+import { someOf } from '../model/step.ts'
 import { showNeededLines } from './old-copies.ts'
 import type { AdoptFlags } from './options.ts'
 
@@ -44,6 +46,7 @@ export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, 
     added: added.map(nameOf),
     replaced: replaced.map(nameOf),
     left: left.map(({ name, why }) => ({ name: nameOf(name), message: why })),
+    inDatabase: adoption.rows.map(nameOf),
     differing: [...changed, ...lost].map(nameOf),
     missing: adoption.missing.map(nameOf),
     notCompared: gaps.map(({ message }) => message),
@@ -55,6 +58,8 @@ export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, 
   }
   if (dryRun) showChanges(adoption, screen)
   for (const { name, why } of left) screen.warn(`${nameOf(name)} was not copied: ${why}`)
+  if (adoption.rows.length > 0)
+    screen.say(visible(`These stay in Airflow's database, and keep working: ${someOf(adoption.rows.map(nameOf))}`))
   if (lines !== undefined) {
     screen.say(
       `\nOnly ${environment} has these entries. On your own machine, add them to ${shown(lines.file)} and commit:`,

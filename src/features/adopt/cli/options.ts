@@ -48,7 +48,7 @@ export const ADOPT_OPTIONS = {
   '--overwrite': { help: "overwrite values in Vault that differ from the project's", conflicts: ['acceptVault'] },
   '--accept-vault': 'for a chart: connect the pods even if they then get other values (not implied by --yes)',
   '--remove-rows':
-    "delete the moved rows from a compose project's database; recreates running Airflow services (not implied by --yes)",
+    'delete the old rows also with an external Vault, or before Airflow 3.3; recreates running compose services (not implied by --yes)',
   '--remove-old':
     'for a chart: remove the old values and database rows, if the running pods read from Vault; uses kubectl (not implied by --yes)',
   '--airflow-version <version>': "the Airflow version, if the project's files do not specify it",

@@ -40,7 +40,8 @@ export function showSummary({ files, vault, remarks, findings }: Proposal, scree
     return [path, `+${count('+')} -${count('-')}`]
   })
   if (files.length + vault.length === 0) {
-    for (const { where, text } of remarks) if (where === 'trust') screen.say(visible(`! ${where}: ${text}`))
+    for (const { where, text } of remarks)
+      if (['trust', 'database'].includes(where)) screen.say(visible(`! ${where}: ${text}`))
     return
   }
   if (files.length > 0)

@@ -23,8 +23,9 @@ import { findLocalWorkloads } from '../../../core/workloads/local.ts'
 import type { FoundWorkloads } from '../../../core/workloads/workload.ts'
 import { readingCode } from '../../../sources/clean-up/index.ts'
 import type { FoundEntry } from '../../../sources/read/index.ts'
-import { gatherFacts, projectFiles } from '../../doctor/index.ts'
+import { gatherFacts, projectFiles, rowUsesOf } from '../../doctor/index.ts'
 import { type ImportHub, openImportHub, requireContainerConsent, selectWith } from '../../import/index.ts'
+import { warnOfWriters } from '../model/row-users.ts'
 import { teamsOf } from '../model/teams.ts'
 import type { Project } from '../project/project.ts'
 import { type EnvLines, envLinesOf } from './env-lines.ts'
@@ -51,6 +52,8 @@ export interface HostAdoption extends HostChanges {
   /** Where the values are from. */
   readonly places: readonly string[]
   readonly left: readonly LeftValue[]
+  /** The rows that stay in Airflow's database by design. */
+  readonly rows: readonly ValueName[]
   /** What to add to the tracked files, for the entries that only this environment has. */
   readonly lines: Lines | undefined
   /** The declared names that Vault has no value for, and that the host does not have either. */
@@ -85,10 +88,11 @@ export async function adoptHost(clone: Unconnected, options: HostOptions): Promi
   const names = await inVault(open, (session) => readHubValues(open, session, key))
   const today = await readHost(clone, open, { key, names, withData: true }, options)
   for (const { message, hint } of today.gaps) warn(observer, `not read: ${message}`, hint)
-  const { uses } = (await gatherFacts(projectFiles(project.folder, project.env.all()))).dags
+  const uses = rowUsesOf(await gatherFacts(projectFiles(project.folder, project.env.all())))
   const kept = keptValues(today.values, { hub: open.hub, inVault: names, uses, except: options.except ?? [] })
   const into = openImportHub(where, silent, [])
   const fresh = placeInProjects(project, open, into, kept.undeclared)
+  warnOfWriters(uses, [...names, ...fresh.writes.map(({ name }) => name)], open, observer)
   const stored = new Set(names.flatMap((one) => (one.digests === undefined ? [] : nameOf(one))))
   const replaces = ({ name }: Write): boolean => stored.has(nameOf(name))
   const changesOf = (writes: readonly Write[]): HostChanges => ({
@@ -111,6 +115,7 @@ export async function adoptHost(clone: Unconnected, options: HostOptions): Promi
       ...changesOf(chosen.filter(isWritten)),
       places: [...new Set(today.values.map((one) => one.where))],
       left,
+      rows: kept.rows,
       lines: overrideLines(open.hub, environment, entriesOf(fresh.writes.filter(isWritten))),
       missing: after.filter((one) => one.digests === undefined && !onHost.has(nameOf(one))),
       envLines: envLinesOf(project, after),

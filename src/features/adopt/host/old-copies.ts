@@ -5,19 +5,23 @@
  */
 import { fingerprintKey } from '../../../base/sensitive/index.ts'
 import type { ProbedId } from '../../../core/probe/answer.ts'
-import { type OperationOptions, silent } from '../../../core/runtime/observer.ts'
+import { type OperationOptions, silent, warn } from '../../../core/runtime/observer.ts'
 import { type EnvironmentOptions, openHub } from '../../../core/runtime/open-hub.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { REVOKED } from '../../../core/switch-over/compare.ts'
 import { readHubValues } from '../../../core/switch-over/vault-values.ts'
+import { gatherFacts, projectFiles, rowUsesOf } from '../../doctor/index.ts'
 import { requireContainerConsent, requireStackServed } from '../../import/index.ts'
 import { type DatabaseOptions, isComposeServer, readProjectDatabase, stackOf } from '../survey/database.ts'
-import { oldRows, type RowName, type RowsOutcome } from '../model/old-rows.ts'
+import { keptRowTexts, oldRows, type RowName, type RowsOutcome } from '../model/old-rows.ts'
+import { whyRowIsUsed } from '../model/row-users.ts'
 import type { Project } from '../project/project.ts'
-import { deleteOldRows, type RemoveRowsOptions } from '../write/remove-rows.ts'
+import { deleteOldRows } from '../write/remove-rows.ts'
 import { type EnvLines, envLinesOf } from './env-lines.ts'
 
-export interface OldCopiesOptions extends EnvironmentOptions, OperationOptions, DatabaseOptions, RemoveRowsOptions {
+export interface OldCopiesOptions extends EnvironmentOptions, OperationOptions, DatabaseOptions {
+  /** Asks whether to delete the rows with these IDs. */
+  readonly approveRows: (ids: readonly string[]) => Promise<boolean>
   readonly except?: readonly string[] | undefined
 }
 
@@ -62,8 +66,11 @@ export async function findOldCopies(project: Project, options: OldCopiesOptions)
   const database = await readProjectDatabase(project, options, { skips: false, isInstalled: false })
   if (!isComposeServer(database, project))
     return { lines, rows: [], outcome: undefined, unread: database.state === 'unread' ? database.why : undefined }
-  const rows = oldRows(database.reading.found, hub.hub.entries, options.except)
-  const isOrdered = rows.length > 0 && (await options.approveRows?.(rows.map(({ id }) => id))) === true
+  const uses = rowUsesOf(await gatherFacts(projectFiles(project.folder, project.env.all())))
+  const old = oldRows(database.reading.found, hub.hub.entries, options.except)
+  const rows = old.filter((row) => whyRowIsUsed(uses, row) === undefined)
+  for (const text of keptRowTexts(old, (row) => whyRowIsUsed(uses, row))) warn(observer, text)
+  const isOrdered = rows.length > 0 && (await options.approveRows(rows.map(({ id }) => id)))
   const outcome = isOrdered ? await deleteOldRows({ hub, project }, database.source, rows, options) : undefined
   return { lines, rows: rows.map(({ kind, id }) => ({ kind, id })), outcome, unread: undefined }
 }

@@ -11,8 +11,9 @@ import {
 } from '../../../sources/clean-up/index.ts'
 import { type CodeFile, objectOfName, type Use } from '../../../sources/dags/index.ts'
 import type { FoundEntry } from '../../../sources/read/index.ts'
-import { matchesText } from '../../../sources/read/patterns.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import type { RowUse } from '../../doctor/index.ts'
+import { writerOf } from './row-users.ts'
 
 /** A connection or variable that is not moved to Vault. */
 export interface UnmovedEntry {
@@ -29,7 +30,7 @@ export interface UnmovedEntry {
 
 export interface CurrentState {
   readonly processes: readonly AirflowProcess[]
-  readonly uses: readonly Use[]
+  readonly uses: readonly RowUse[]
   /** Code and commands that may set one of Airflow's environment variables at run time. */
   readonly scripts: readonly CodeFile[]
   /** Whether the entry's secret is the default for a variable that is not set. */
@@ -80,7 +81,7 @@ function settersIn(scripts: readonly CodeFile[]): Map<string, string> {
 
 function whyHeld(
   found: FoundEntry,
-  { processes, uses, isOnlyDefault, isUnchecked, newSpellings }: CurrentState,
+  { processes, uses, isOnlyDefault, isUnchecked, newSpellings, declaredId }: CurrentState,
   setter: string | undefined,
 ): Pick<UnmovedEntry, 'reason' | 'text'> | undefined {
   const { kind, id, data } = found
@@ -117,11 +118,13 @@ function whyHeld(
     }
   if (isUnchecked(found) && results.some(({ from }) => from === 'the database'))
     return { reason: 'unchecked', text: "Airflow's database was not read, and may have newer values" }
-  const writer = uses.find((use) => use.kind === kind && use.how === 'written' && matchesText(use.id, id))
-  return writer !== undefined && results.some(({ from }) => from === 'the database')
-    ? {
-        reason: 'written',
-        text: `${writer.file} writes this entry to Airflow's database, and a value in Vault would hide those updates`,
-      }
-    : undefined
+  const isRow = results.some(({ from }) => from === 'the database')
+  const isMoved = !isRow && (results.some(({ from }) => from === 'Vault') || declaredId?.(found) !== undefined)
+  const writer = isMoved ? undefined : writerOf(uses, found, isRow)
+  return (
+    writer && {
+      reason: 'written',
+      text: `${writer.where} ${writer.id.includes('*') ? 'may write' : 'writes'} this entry to Airflow's database, which Airflow refuses for an entry in Vault. To move it, delete that write first`,
+    }
+  )
 }

@@ -1,9 +1,10 @@
 /** Decides which rows of Airflow's database an adoption has replaced, and reports on them. Pure. */
 import type { RawRow } from '../../../airflow/db/index.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
 import { isSameData, type RowEdit, rowEdit, storeOf } from '../../../sources/clean-up/index.ts'
 import { type FoundEntry, isSelected, type RowReader } from '../../../sources/read/index.ts'
-import { type Item, type Rerun, rerunAdopt, someOf } from './step.ts'
+import { type Item, type Rerun, someOf } from './step.ts'
 
 export interface RowName {
   readonly kind: 'connection' | 'variable'
@@ -41,31 +42,19 @@ export function planDeletion(old: readonly OldRow[], now: readonly RawRow[], rea
   })
 }
 
-export function editingRows(savesConnections: boolean): string {
-  return savesConnections
-    ? "Airflow's UI edits the entries even without these rows, except before Airflow 3.3"
-    : "Editing them in Airflow's UI has no effect"
+const idsOf = (rows: readonly RowName[]): string => someOf(rows.map(({ id }) => id))
+
+/** Describes the rows that `why` has a reason to keep. */
+export function keptRowTexts(rows: readonly OldRow[], why: (row: OldRow) => string | undefined): string[] {
+  return [...groupBy(rows, (row) => why(row) ?? '')].flatMap(([reason, group]) =>
+    reason === '' ? [] : `The rows for ${idsOf(group)} stay in Airflow's database, because ${reason}`,
+  )
 }
 
-/** `outcome` is undefined if the user did not ask to delete the rows. */
-export function* rowItems(
-  rows: readonly RowName[],
-  outcome: RowsOutcome | undefined,
-  { command = rerunAdopt('--remove-rows'), savesConnections = false }: { command?: Rerun; savesConnections?: boolean },
-): Generator<Item> {
-  const ids = (some: readonly RowName[]): string => someOf(some.map(({ id }) => id))
-  if (outcome === undefined && rows.length > 0)
-    yield [
-      'notes',
-      'database',
-      `Airflow's database still contains rows for ${ids(rows)}. ${editingRows(savesConnections)}. Airflow can fall back to the rows. To delete them, which recreates the running Airflow services, run`,
-      command,
-    ]
-  const { removed = [], kept = [] } = outcome ?? {}
+/** A row that stayed blocks the adoption only if the user has ordered its deletion. */
+export function* outcomeItems({ removed, kept }: RowsOutcome, list: Item[0], retry: Rerun): Generator<Item> {
   if (removed.length > 0)
-    yield ['notes', 'database', `Airflow gets ${ids(removed)} from Vault, so the rows in its database were deleted`]
-  for (const reason of new Set(kept.map((one) => one.reason))) {
-    const names = ids(kept.filter((one) => one.reason === reason))
-    yield ['left', 'database', `The rows for ${names} were not deleted: ${reason}. Then run`, command]
-  }
+    yield ['notes', 'database', `Airflow gets ${idsOf(removed)} from Vault, so the rows in its database were deleted`]
+  for (const [reason, group] of groupBy(kept, (one) => one.reason))
+    yield [list, 'database', `The rows for ${idsOf(group)} were not deleted: ${reason}. Then run`, retry]
 }

@@ -46,7 +46,7 @@ export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOpti
   readonly overwrite?: boolean | undefined
   /** For a chart: the entries that Vault already has stay as they are, even if the pods have other values today. */
   readonly acceptVault?: boolean | undefined
-  /** Deletes the replaced rows of a compose project's database, and recreates Airflow's running services first. */
+  /** Deletes the replaced rows even where adopt does not do that by itself (`rows.ts`). */
   readonly removeRows?: boolean | undefined
 }
 

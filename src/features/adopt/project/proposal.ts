@@ -13,7 +13,7 @@ export interface Proposal {
   readonly findings: readonly Finding[]
   /** The identifiers of the entries, policies and roles that will change in Vault. */
   readonly vault: readonly string[]
-  /** The IDs of the rows that `--remove-old` deletes from Airflow's database. */
+  /** The IDs of the rows to delete from Airflow's database, once Airflow gets their entries from Vault. */
   readonly oldRows?: readonly string[]
   /** The other files that name a secret that moves, or load its env file. */
   readonly readers?: readonly OtherReader[]

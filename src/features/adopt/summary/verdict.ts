@@ -9,9 +9,10 @@
  */
 import { resolve } from 'node:path'
 import { withManagedSteps } from '../model/managed.ts'
-import { editingRows, oldRows, rowItems, type RowsOutcome } from '../model/old-rows.ts'
+import { outcomeItems, type RowsOutcome } from '../model/old-rows.ts'
 import type { UnmovedEntry } from '../model/movable.ts'
-import { isComposeServer } from '../survey/database.ts'
+import { planRows } from '../plan/rows.ts'
+import { settingRows } from '../survey/entries.ts'
 import { chartFlags } from '../project/chart-release.ts'
 import {
   exceptFlags,
@@ -195,32 +196,34 @@ function databaseFlags({ database: source }: Planned['survey']): string {
   return home === undefined ? '--dsn URL --fernet-key-file FILE' : `--airflow-home ${shellQuote(home)}`
 }
 
-function* remainingRows(
-  { survey, project, opened, after, hub }: Planned,
-  { except, removeRows }: PlanOptions,
-  outcome: RowsOutcome | undefined,
-): Generator<Item> {
-  const { database: source } = survey
-  if (!after.every(({ readsHub }) => readsHub)) return
-  const savesConnections = hub.target.airflowWrites === true
-  if (isComposeServer(source, project)) {
-    yield* rowItems(oldRows(source.reading.found, hub.hub.entries, except), outcome, { savesConnections })
-    return
-  }
-  if (removeRows === true && source.state !== 'none')
-    yield [
-      'left',
-      'database',
-      'No rows were deleted: --remove-rows must read the PostgreSQL or MySQL of a compose project',
-    ]
-  if (survey.release !== undefined) return yield* rowItems([], outcome, { command: rerunAdopt('--remove-old') })
-  const rows = opened.selection.entries.filter(({ origins }) => origins.some(({ place }) => place.kind === 'row'))
-  if (rows.length > 0)
+function* remainingRows(planned: Planned, options: PlanOptions, outcome: RowsOutcome | undefined): Generator<Item> {
+  const { survey, hub } = planned
+  const { remaining, kept, isOrdered, isReachable } = planRows(planned, options)
+  const settings = survey.skip.includes('secrets') ? [] : settingRows(survey, hub.hub)
+  if (settings.length > 0)
     yield [
       'notes',
       'database',
-      `Airflow's database still contains rows for ${someOf(rows.map(({ id }) => id))}. ${editingRows(savesConnections)}. Airflow falls back to these old rows if an entry is removed or renamed, and with the provider's backend if Vault is stopped. Once Airflow is connected to Vault, remove the rows`,
-      commandLine(`import finish airflow-db ${databaseFlags(survey)} --remove`, hub.environment),
+      `These variables look like settings, so they stay in Airflow's database: ${someOf(settings.map(({ id }) => id))}. If one is a secret, ${plenum('add variable ID', hub.environment)} stores it in Vault`,
+    ]
+  for (const text of kept) yield ['notes', 'database', text]
+  const retry = rerunAdopt(survey.release === undefined ? '--remove-rows' : '--remove-old')
+  if (outcome !== undefined)
+    yield* outcomeItems(outcome, isOrdered ? 'left' : 'notes', isOrdered ? retry : rerunAdopt())
+  if (survey.release !== undefined) return
+  const { state } = survey.database
+  if (isOrdered && state !== 'none' && !(isReachable && state === 'read'))
+    yield [
+      'left',
+      'database',
+      "No rows were deleted: --remove-rows must read a compose project's PostgreSQL or MySQL, or the database of the Airflow on PATH",
+    ]
+  if (remaining.length > 0)
+    yield [
+      'notes',
+      'database',
+      `Airflow's database still contains rows for ${someOf(remaining.map(({ id }) => id))}. Once Airflow is connected to Vault, delete them`,
+      isReachable ? retry : commandLine(`import finish airflow-db ${databaseFlags(survey)} --remove`, hub.environment),
     ]
 }
 

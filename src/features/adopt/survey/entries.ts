@@ -1,8 +1,11 @@
 /** Chooses the connections and variables to adopt. */
 import { groupBy } from '../../../base/collections/groups.ts'
 import { caselessKey, type LookupChange, readingCode } from '../../../sources/clean-up/index.ts'
+import type { Hub } from '../../../hub/index.ts'
 import type { FoundEntry, ImportedEntry, Selection } from '../../../sources/read/index.ts'
 import { selectWith } from '../../import/index.ts'
+import { rowUsesOf } from '../../doctor/index.ts'
+import { isSetting } from '../../../sources/read/setting-variables.ts'
 import { isFreshExport } from './database.ts'
 import { entryParts, isStock } from '../model/file-secrets.ts'
 import { movableOf, type UnmovedEntry } from '../model/movable.ts'
@@ -49,7 +52,7 @@ export function chooseMovable(
   const inEnvFiles = secrets.filter(({ file }) => file === project.draft.dotenv).flatMap(({ parts }) => parts.reveal())
   const { movable, held } = movableOf(found, {
     processes,
-    uses: facts.dags.uses,
+    uses: rowUsesOf(facts),
     scripts: [
       ...readingCode(code),
       ...project.containers().map(({ name, command }) => ({ path: name, text: command })),
@@ -77,12 +80,22 @@ export function chooseMovable(
   return { movable, held }
 }
 
-/** Leaves out what a file defines without a secret. With teams apart, no entry may stay in the shared environment. */
+const isRow = (one: FoundEntry): boolean => one.origin.place.kind === 'row' || isFreshExport(one)
+
+/** Returns the variables that stay in Airflow's database because they are no secrets. */
+export function settingRows({ readings }: Survey, { entries }: Hub): FoundEntry[] {
+  const declared = new Set(entries.map(caselessKey))
+  const rows = readings.flatMap(({ found }) => found.filter(isRow))
+  return rows.filter((one) => isSetting(one) && !declared.has(caselessKey(one)))
+}
+
+/** Leaves out what has no secret. With teams apart, no entry may stay in the shared environment. */
 function withoutSettings({ readings, secrets, early }: Survey, declared: ReadonlyMap<string, string>): FoundEntry[] {
-  const all = readings.flatMap(({ found }) => found)
+  const all = readings.flatMap(({ found }) =>
+    found.filter((one) => !isRow(one) || !isSetting(one) || declared.has(caselessKey(one))),
+  )
   if (early.hub.teams !== undefined) return all
   const isEntry = ({ kind }: FoundEntry): boolean => kind === 'connection' || kind === 'variable'
-  const isRow = (one: FoundEntry): boolean => one.origin.place.kind === 'row' || isFreshExport(one)
   // The import reports ciphertext, and references to other stores.
   const mayBeSecret = (one: FoundEntry): boolean =>
     !isStock(entryParts(one, secrets)) || findStandIn(textOf(one.data.reveal()['value'])) !== undefined

@@ -153,7 +153,7 @@ const ALL_STEPS: readonly AdoptStep[] = ['secrets', 'database', 'wiring', 'code'
 export async function surveyProject(path: string, deployment: Deployment, options: SurveyOptions): Promise<Survey> {
   const { observer, signal, baseline } = options
   if (options.removeOld === true && deployment.kind !== 'helm')
-    throw usageError('--remove-old applies only to a Helm chart', "for a compose project's database, use --remove-rows")
+    throw usageError('--remove-old applies only to a Helm chart', "for another project's database, use --remove-rows")
   const first = new Project(path, deployment, options)
   requireServices(first, options.airflowService ?? [])
   const { examination, facts: inFiles } = await examineWithFacts({ folder: path, processEnv: options.processEnv })

@@ -4,13 +4,14 @@
  * reset. Running it twice has the same effect as running it once.
  */
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { RawRow, RowChange } from '../../../airflow/db/index.ts'
+import type { DatabaseIdentity, RawRow, RowChange } from '../../../airflow/db/index.ts'
 import { Fernet } from '../../../airflow/index.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import type { EnvironmentOptions, OpenHub } from '../../../core/runtime/open-hub.ts'
 import { locationOf } from '../../../core/workloads/location.ts'
-import { readAllRows, type Store, storeOf } from '../../../sources/clean-up/index.ts'
+import { FinishError, readAllRows, type Store, storeOf, type UndoIndex } from '../../../sources/clean-up/index.ts'
 import type { UndoRecord } from '../../../sources/clean-up/undo-record.ts'
 import { createRowReader } from '../../../sources/read/index.ts'
 import { readSecret, type VaultClient } from '../../../vault/index.ts'
@@ -58,21 +59,19 @@ const WARNINGS = {
 export async function restoreRows(
   records: readonly UndoRecord[],
   newRows: readonly NewRow[],
-  options: RestoreOptions,
+  options: RestoreOptions & { readonly restored: Project; readonly indexes: readonly UndoIndex[] },
 ): Promise<void> {
   const { client, observer, signal } = options
   const { entries, vault } = options.hub.hub
   const paths = new Map([...entries, ...newRows].map(({ kind, id, path }) => [`${kind}:${id}`, path]))
   const adopted = new Map(newRows.map((one) => [`${one.kind}:${one.id}`, one.adopted]))
-  const source: DatabaseSource =
-    locationOf(options.hub)?.kubernetes === undefined
-      ? await databaseOfStack(await stackOf(projectOf(options), signal), options)
-      : await databaseOfPod(options.hub.hub.folder, await recordedScheduler(options.hub, options), options)
+  const source = await findDatabase(options)
   const cipher = cipherOf(source, records)
   const database = await (source.stack === undefined
     ? openForWriting(options, source)
     : openInStack(source.stack, { target: source.target, access: 'write', createsTables: true }))
   try {
+    requireSameFile(options.indexes, await database.identity())
     const now = new Map((await readAllRows(database, signal)).map((row) => [`${row.table}:${row.key}`, row]))
     const changes: RowChange[] = []
     for (const [subject, deleted] of missingRows(records, newRows)) {
@@ -90,6 +89,38 @@ export async function restoreRows(
   } finally {
     await database.close()
   }
+}
+
+/** `restored` has the files from before the adoption, which may name the database and its key. */
+async function findDatabase(options: RestoreOptions & { readonly restored: Project }): Promise<DatabaseSource> {
+  const { hub, restored, consent, signal } = options
+  if (locationOf(hub)?.kubernetes !== undefined)
+    return databaseOfPod(hub.hub.folder, await recordedScheduler(hub, options), options)
+  if (restored.hasContainers) return databaseOfStack(await stackOf(projectOf(options), signal), options)
+  const mayRun = async (setting: string): Promise<boolean> =>
+    (await consent?.obtain({
+      folder: restored.folder,
+      kind: 'command',
+      target: `the command of ${setting}`,
+      sends: [],
+    })) ?? true
+  const database = await readProjectDatabase(restored, { ...options, mayRun }, { skips: false, isInstalled: true })
+  if (database.state === 'read') return database.source
+  throw notRestored(database.state === 'unread' ? database.why : 'it was not found')
+}
+
+/** Another shell may have another AIRFLOW_HOME. A file that is gone may have moved with the project. */
+function requireSameFile(indexes: readonly UndoIndex[], { id }: DatabaseIdentity): void {
+  const other = indexes
+    .flatMap(({ database }) => (database?.id === id ? [] : (/^sqlite (.*)/.exec(database?.id ?? '')?.[1] ?? [])))
+    .find(existsSync)
+  if (other !== undefined) throw notRestored(`they were deleted from ${other}, which this shell does not use`)
+}
+
+function notRestored(why: string): FinishError {
+  return new FinishError('finish-no-database', `cannot restore the rows of Airflow's database: ${why}`, {
+    hint: 'set AIRFLOW_HOME as you do for Airflow. If you deleted the database, run `airflow db migrate`',
+  })
 }
 
 export interface KeptRows {

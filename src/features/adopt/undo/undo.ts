@@ -155,7 +155,8 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       )
       const rows = [...missingRows(contents, current.newRows).values()].map(({ key }) => key)
       const undoRows = async (): Promise<void> => {
-        if (rows.length > 0) await restoreRows(contents, current.newRows, { ...options, hub, client })
+        if (rows.length > 0)
+          await restoreRows(contents, current.newRows, { ...options, hub, client, restored: project, indexes: records })
         for (const { id } of records.filter((one) => one.rows > 0)) await removeRecord(hub, client, id, options)
       }
       if (conflicts.length > 0) {

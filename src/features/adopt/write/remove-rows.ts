@@ -1,5 +1,5 @@
 /**
- * Deletes the rows of adopted entries from the database of a compose project or a Helm release.
+ * Deletes the rows of adopted entries from Airflow's database.
  *
  * Invariant: a row is deleted only if Vault has its value in some version, and every Airflow service was seen to get
  * the entry from Vault.
@@ -20,47 +20,35 @@ import {
   recreateAirflow,
   requireStackServed,
 } from '../../import/index.ts'
-import { isComposeServer, stackOf } from '../survey/database.ts'
+import { stackOf } from '../survey/database.ts'
 import { wasInVault } from '../plan/leftovers.ts'
-import { type OldRow, oldRows, planDeletion, type RowsOutcome } from '../model/old-rows.ts'
+import { type OldRow, planDeletion, type RowsOutcome } from '../model/old-rows.ts'
 import type { Planned, PlanOptions } from '../plan/plan.ts'
+import { requireHostServed } from '../trial/host-served.ts'
 import { recordLabel } from '../undo/undo.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
-
-export interface RemoveRowsOptions {
-  /** Asks whether to do what `removeRows` does, for the rows with these IDs. Default: the rows stay. */
-  readonly approveRows?: ((ids: readonly string[]) => Promise<boolean>) | undefined
-}
 
 const notInVault = (): string =>
   `Vault does not have the row's value; replace Vault's value with ${plenum('set')} if the row is right, and delete the row in Airflow`
 
-export function removableRows({ survey, project, hub, after }: Planned, { except }: PlanOptions): OldRow[] {
-  const { database, release } = survey
-  const isReachable = release !== undefined || isComposeServer(database, project)
-  if (database.state !== 'read' || !isReachable || after.some(({ readsHub }) => !readsHub)) return []
-  return oldRows(database.reading.found, hub.hub.entries, except)
-}
-
-/** Returns undefined if there is nothing to delete, or the user did not agree. */
+/** Returns undefined if there is nothing to delete. */
 export async function removeRows(
   planned: Planned,
-  options: PlanOptions & RemoveRowsOptions,
+  rows: readonly OldRow[],
+  options: PlanOptions,
 ): Promise<RowsOutcome | undefined> {
-  const { database, release } = planned.survey
-  const rows = removableRows(planned, options)
+  const { database, release, installed } = planned.survey
   if (database.state !== 'read' || rows.length === 0) return undefined
-  const isOrdered =
-    release === undefined
-      ? options.removeRows || (await options.approveRows?.(rows.map(({ id }) => id)))
-      : options.removeOld
-  if (isOrdered !== true) return undefined
+  const { observer, signal } = options
   return deleteOldRows(planned, database.source, rows, options, async (session, entries) => {
     // A release's pods were asked before its files changed.
     if (release !== undefined) return
-    const stack = await stackOf(planned.project, options.signal)
-    await withStep(options.observer, 'recreate containers', () => recreateAirflow(stack, database.source))
-    await requireStackServed(planned.hub, stack, { ...session, ...options, entries })
+    const how = { ...session, observer, signal, entries }
+    if (installed !== undefined)
+      return withStep(observer, 'ask Airflow', () => requireHostServed(planned, { ...how, python: installed.python }))
+    const stack = await stackOf(planned.project, signal)
+    await withStep(observer, 'recreate containers', () => recreateAirflow(stack, database.source))
+    await requireStackServed(planned.hub, stack, how)
   })
 }
 

@@ -119,6 +119,16 @@ export interface Definition {
   readonly at: FilePosition | string
 }
 
+/** An `airflow` command that writes a row of Airflow's database. */
+export interface RowCommand {
+  readonly kind: Definition['kind']
+  /** `*` if the ID is computed, or the command imports a file. */
+  readonly id: string
+  /** The file that it imports, as written in the command. */
+  readonly imports?: string | undefined
+  readonly at: FilePosition
+}
+
 /** A secret that is stored in Vault, or that a script writes to Vault. */
 export interface VaultSecret {
   /** Includes the mount, but not the `data/` segment. */
@@ -185,6 +195,7 @@ export interface FileFacts {
   /** Lines from requirements files, and commands that install packages. */
   readonly packages: LocatedText[]
   readonly definitions: Definition[]
+  readonly rowCommands: RowCommand[]
   /** Passwords found in connection and variable files, `airflow` commands, Helm values and Kubernetes Secrets. */
   readonly passwords: Password[]
   /**

@@ -7,6 +7,7 @@ import { backendsOf, definitionsIn, foldersOf, readsVault } from './backends.ts'
 import type { Definition, Facts, FileFacts, ProjectFiles, Setting } from './facts.ts'
 import { findCodeMounts } from './mounts.ts'
 import { isSample, NOT_IN_USE } from './places.ts'
+import { withImportedIds } from './read/commands.ts'
 import { readDagLiterals } from './read/dag-literals.ts'
 import { kindOfFile, readFile } from './read/file.ts'
 import { isSnowflakePassword } from './read/snowflake-logins.ts'
@@ -66,6 +67,7 @@ export async function gatherFacts(files: ProjectFiles, onProgress?: ReadCodeOpti
       ...settings.flatMap(definitionOf),
       ...definitionsIn(used.vaultSecrets, backends.flatMap(foldersOf)),
     ],
+    rowCommands: used.rowCommands.flatMap((one) => withImportedIds(one, files.paths, read)),
     unused,
     dags,
     backends,
@@ -128,6 +130,7 @@ function emptyFileFacts(): FileFacts {
     buildArguments: [],
     packages: [],
     definitions: [],
+    rowCommands: [],
     passwords: [],
     charts: [],
     hubOptions: [],

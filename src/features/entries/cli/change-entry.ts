@@ -34,6 +34,7 @@ import type {
   AddSecretFlags,
   AddVariableFlags,
   ChangeFlags,
+  RemoveFlags,
   SetFlags,
   ValueFlags,
 } from './options.ts'
@@ -110,8 +111,8 @@ export function restore(options: ChangeFlags, screen: Screen, name: string, vers
   return change(options, screen, (hub, how) => restoreEntry(hub, name, version, how))
 }
 
-export function remove(options: ChangeFlags, screen: Screen, name: string): Promise<number> {
-  return change(options, screen, (hub, how) => removeEntry(hub, name, how))
+export function remove(options: RemoveFlags, screen: Screen, name: string): Promise<number> {
+  return change(options, screen, (hub, how) => removeEntry(hub, name, { ...how, toDatabase: options.toDatabase }))
 }
 
 export function rename(options: ChangeFlags, screen: Screen, name: string, newName: string): Promise<number> {

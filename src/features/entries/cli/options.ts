@@ -10,6 +10,12 @@ export const CHANGE_OPTIONS = {
 } as const
 export type ChangeFlags = Flags<typeof CHANGE_OPTIONS>
 
+export const REMOVE_OPTIONS = {
+  '--to-database': "hand a variable back to Airflow's database: write its row first, and keep it in other environments",
+  ...CHANGE_OPTIONS,
+} as const
+export type RemoveFlags = Flags<typeof REMOVE_OPTIONS>
+
 const OWNER = {
   '--project <name>': 'project to add the entry to (default: the only project, or the project named in the id)',
 } as const

@@ -10,6 +10,7 @@ import {
   DECLARE_OPTIONS,
   HISTORY_OPTIONS,
   LIST_OPTIONS,
+  REMOVE_OPTIONS,
   SET_OPTIONS,
   SHOW_OPTIONS,
   VALUE_OPTIONS,
@@ -198,8 +199,8 @@ export const REMOVE_COMMAND = defineCommand({
   description:
     'Soft-deletes the newest version in Vault and removes the entry from plenum.yaml. Run `plenum restore` to undo both.',
   arguments: NAME,
-  options: CHANGE_OPTIONS,
-  examples: ['plenum remove warehouse'],
+  options: REMOVE_OPTIONS,
+  examples: ['plenum remove warehouse', 'plenum remove variable:last_run --to-database'],
   run: async (options, screen, { id }) => (await change()).remove(options, screen, id),
 })
 

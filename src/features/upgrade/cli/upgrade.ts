@@ -5,6 +5,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { MIGRATIONS } from '../migrations.ts'
 import { changesOf, planUpgrade, upgradeHub, type UpgradePlan } from '../upgrade.ts'
+import { warnOfRefusedWrites } from '../writers.ts'
 import type { UpgradeFlags } from './options.ts'
 
 const MORE = 'look for more to upgrade, and ask again'
@@ -16,6 +17,7 @@ function linesOf(plan: UpgradePlan): string[] {
 export function upgrade(options: UpgradeFlags, screen: Screen): Promise<number> {
   return interruptible(async (signal) => {
     const context = { options, observer: screen, signal }
+    await warnOfRefusedWrites(context)
     if (options.dryRun === true) return concludeDryRun(screen, linesOf(await planUpgrade(MIGRATIONS, context)))
     const { changes, next, isDeclined } = await upgradeHub(MIGRATIONS, context, (plan) => {
       screen.print(['Plenum will:', ...linesOf(plan).map((line) => `  ${line}`)].join('\n'))

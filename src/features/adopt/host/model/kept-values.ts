@@ -1,5 +1,4 @@
 /** Decides which of a host's values `plenum adopt -e ENV` writes to Vault. Pure. */
-import { classifyName } from '../../../../airflow/detect/index.ts'
 import { groupBy } from '../../../../base/collections/groups.ts'
 import { isSameJson, sensitive } from '../../../../base/sensitive/index.ts'
 import {
@@ -12,11 +11,13 @@ import {
 } from '../../../../core/switch-over/compare.ts'
 import { envVarDefining, isForAirflow } from '../../../../hub/env-vars.ts'
 import { splitFieldPath } from '../../../../hub/field-path.ts'
-import { type DeclaredEntry, flattenData, type Hub, textOf } from '../../../../hub/index.ts'
-import type { Use } from '../../../../sources/dags/index.ts'
+import { type DeclaredEntry, flattenData, type Hub } from '../../../../hub/index.ts'
 import { addressOf } from '../../../../sources/read/collisions.ts'
 import type { FoundEntry, ImportedEntry } from '../../../../sources/read/index.ts'
-import { matches, matchesText } from '../../../../sources/read/patterns.ts'
+import { matches } from '../../../../sources/read/patterns.ts'
+import type { RowUse } from '../../../doctor/index.ts'
+import { isSetting } from '../../../../sources/read/setting-variables.ts'
+import { writerOf } from '../../model/row-users.ts'
 import { imported } from '../../clone/model/given-values.ts'
 import { plenum } from '../../../../base/findings/command-line.ts'
 
@@ -35,14 +36,16 @@ export interface KeptValues {
   readonly declared: readonly Write[]
   readonly undeclared: readonly FoundEntry[]
   readonly left: readonly LeftValue[]
+  /** The rows that stay in Airflow's database by design. */
+  readonly rows: readonly ValueName[]
 }
 
-type Outcome = Pick<Write, 'entry'> | { readonly found: FoundEntry } | Pick<LeftValue, 'why'>
+type Outcome = Pick<Write, 'entry'> | { readonly found: FoundEntry } | Pick<LeftValue, 'why'> | { readonly stays: true }
 
 interface Context {
   readonly hub: Hub
   readonly inVault: readonly VaultValue[]
-  readonly uses: readonly Use[]
+  readonly uses: readonly RowUse[]
   readonly except: readonly string[]
 }
 
@@ -64,7 +67,8 @@ export function keptValues(values: readonly CurrentValue[], { hub, inVault, uses
       if (digests === undefined && value.source === 'environment' && envVarDefining(hub, value.kind, value.id))
         return []
       // Whatever Vault already has overrides the host's value, so that must be replaced even if it could stay.
-      if (digests === undefined && value.source !== 'backend' && staysInPlace(value, hub, uses)) return []
+      if (digests === undefined && value.source !== 'backend' && staysInPlace(value, hub, uses))
+        return value.source === 'database' ? { name: value, stays: true } : []
       return { name: value, ...asNewEntry(value) }
     },
   )
@@ -80,6 +84,7 @@ export function keptValues(values: readonly CurrentValue[], { hub, inVault, uses
   return {
     declared: writes.filter((one) => rivalOf(one) === undefined),
     undeclared: outcomes.flatMap((one) => ('found' in one ? one.found : [])),
+    rows: outcomes.flatMap((one) => ('stays' in one ? one.name : [])),
     left: [
       ...outcomes.flatMap((one) => ('why' in one ? one : [])),
       ...writes.flatMap((one) => {
@@ -147,13 +152,11 @@ function intoDeclared({ data }: CurrentValue, { entry, field }: Target): Outcome
   return { why: `plenum.yaml decides the ${supplied[0]} of ${entry.id}: override it for this environment` }
 }
 
-/** Vault would hide a DAG's later writes and an edited setting. With teams apart, a guess could lock a team out. */
-function staysInPlace({ kind, id, source, data }: CurrentValue, hub: Hub, uses: readonly Use[]): boolean {
+/** Vault would defeat a later write and an edited setting. With teams apart, a guess could lock a team out. */
+function staysInPlace({ kind, id, source, data }: CurrentValue, hub: Hub, uses: readonly RowUse[]): boolean {
   if (hub.teams !== undefined) return true
-  if (source === 'database')
-    return uses.some((use) => use.kind === kind && use.how === 'written' && matchesText(use.id, id))
-  const text = data?.map(({ value = '' }) => value)
-  return kind === 'variable' && text !== undefined && classifyName(id, textOf(text)).kind !== 'secret'
+  if (writerOf(uses, { kind, id }, source === 'database') !== undefined) return true
+  return data !== undefined && isSetting({ kind, id, data })
 }
 
 function asNewEntry({ kind, id, data, where }: CurrentValue): Outcome {

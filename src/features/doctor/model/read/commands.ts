@@ -2,12 +2,14 @@
  * Reads shell commands in scripts, Makefiles, CI jobs and compose files. Recognizes commands that configure Airflow,
  * write to Vault or create a Kubernetes Secret. Commands are never run, and variables are not expanded.
  */
+import { posix } from 'node:path'
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import type { FilePosition } from '../../../../base/findings/index.ts'
-import type { FileFacts } from '../facts.ts'
+import type { FileFacts, RowCommand } from '../facts.ts'
 import { loginOf } from '../values.ts'
 import { isSnowflakePassword } from './snowflake-logins.ts'
 import { holderOf, readChartValue, readLiteral } from './keys.ts'
+import { treesOf } from './tree.ts'
 
 const WORD = /(?:\$\{\{[^{}]*\}\}|[^\s"'\\;|&]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+|[;|&]/g
 /** Longer commands are truncated. Hand-written commands are shorter than this limit. */
@@ -58,10 +60,8 @@ export function readCommand(whole: string, at: FilePosition, into: FileFacts): v
     into.settings.push({ name, value: word.slice(name.length + 1), at, source: 'script' })
   }
   for (const words of after(/\bairflow +connections +add /)) {
-    const { options, plain } = splitArguments(words)
-    // The connection id is a positional argument. An extra word after the options may be part of an unquoted password,
-    // so never use that word as the id: ids appear in the report.
-    const id = (plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined) ?? 'a connection'
+    const { options } = splitArguments(words)
+    const id = firstArgument(words) ?? 'a connection'
     const text =
       options.get('conn-password') ?? loginOf(options.get('conn-uri') ?? options.get('conn-json') ?? '').password
     into.passwords.push({ id, text, at })
@@ -79,6 +79,7 @@ export function readCommand(whole: string, at: FilePosition, into: FileFacts): v
     if (isSecretName(id)) into.passwords.push({ id, text, at })
     if (isId(id)) into.definitions.push({ kind: 'variable', id, store: 'database', at })
   }
+  into.rowCommands.push(...rowCommandsIn(command, at))
   for (const [kind, ...words] of after(/\bcreate +(?=secret +generic |configmap |cm )/)) {
     const holder = kind === 'secret' ? holderOf('Secret', words[1] ?? '') : holderOf('ConfigMap', words[0] ?? '')
     for (const literal of valuesOf(words, /^--from-literal(?:=|$)/)) readLiteral(literal, at, holder, into)
@@ -103,6 +104,42 @@ export function readCommand(whole: string, at: FilePosition, into: FileFacts): v
       at,
     })
   }
+}
+
+/** A word after the options may be part of an unquoted password, so it counts only if it is the only one. */
+function firstArgument(words: readonly string[]): string | undefined {
+  const { plain } = splitArguments(words)
+  return plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined
+}
+
+/** The official image's entry point and wrappers such as `airflow.sh` take the subcommand without `airflow`. */
+const WRITES_ROWS =
+  /(?:airflow|\bastro\b|\b(?:command|args):|^\s*\[)[^;&|]*?\b(connection|variable)s +(add|set|import)(?= )/g
+
+function rowCommandsIn(command: string, at: FilePosition): RowCommand[] {
+  if (!/(?:connection|variable)s/.test(command)) return []
+  // A list of arguments, in JSON or YAML.
+  const line = command.replaceAll(/["']?, +["']?|["'],["']/g, ' ')
+  return [...line.matchAll(WRITES_ROWS)].map(({ 0: start, 1: noun, 2: verb, index }) => {
+    const kind = noun === 'connection' ? noun : 'variable'
+    const words = argumentsOf(line.slice(index + start.length).replace(/["']?\]\s*$/, ''))
+    if (verb === 'import') return { kind, id: '*', imports: words.find((one) => /\.\w+$/.test(one)), at }
+    const id = (kind === 'connection' ? firstArgument(words) : splitArguments(words).plain[0]) ?? ''
+    return { kind, id: isId(id) ? id : '*', at }
+  })
+}
+
+/** Lists the IDs in each of the project's files that has the name of the imported one. */
+export function withImportedIds(
+  command: RowCommand,
+  paths: readonly string[],
+  read: (path: string) => string | undefined,
+): RowCommand[] {
+  const name = posix.basename(command.imports ?? '')
+  const files = /\.(?:json|ya?ml)$/.test(name) ? paths.filter((path) => posix.basename(path) === name) : []
+  const trees = files.flatMap((path) => treesOf(path, read(path) ?? '', []))
+  if (trees.length === 0) return [command]
+  return trees.flatMap(({ entries, at }) => entries.map(([id]) => ({ ...command, id, imports: at.file })))
 }
 
 const isId = (word: string): boolean => /^[\w./-]+$/.test(word)
