@@ -10,7 +10,8 @@ export interface RemovedKey {
 
 export function removedKeysIn(plain: Json | undefined): RemovedKey[] {
   const environments = valueAt(plain, ['environments'])
-  return Object.keys(isMapping(environments) ? environments : {}).flatMap((name): RemovedKey[] => {
+  const page = ['airflow', 'page']
+  const ofEnvironments = Object.keys(isMapping(environments) ? environments : {}).flatMap((name): RemovedKey[] => {
     const [sync, skip] = [
       ['environments', name, 'maintenance', 'sync'],
       ['environments', name, 'maintenance', 'skip'],
@@ -23,4 +24,5 @@ export function removedKeysIn(plain: Json | undefined): RemovedKey[] {
         : []),
     ]
   })
+  return [...(valueAt(plain, page) === undefined ? [] : [{ keys: page }]), ...ofEnvironments]
 }

@@ -119,6 +119,39 @@ sed -i 's#^ExecStart=.*#ExecStart=/opt/start#' /etc/systemd/system/airflow.servi
   expect(await status()).toContain('missing or overridden in airflow.service')
 })
 
+const API_SERVER = `useradd --create-home --groups root web; rm /etc/default/airflow; touch /etc/default/airflow
+sed -e 's/^User=.*/User=web/' -e 's/airflow scheduler/airflow api-server/' \\
+  -e '/^User/a Environment=PYTHONUSERBASE=/home/airflow/.local' /etc/systemd/system/airflow.service >/etc/systemd/system/api.service
+chmod o+rx /home/airflow; systemctl daemon-reload`
+
+it('gives the writing login only to an API server that has its own user', async ({ skip }) => {
+  skip(NO_HOSTS !== undefined, NO_HOSTS)
+  const site = newSite()
+  onTestFinished(site.remove)
+  const [host] = await site.start({ airflow: ['airflow', 'openbao'] })
+  await host.run(`${SET_UP}\n${API_SERVER}`)
+  const join = (flags: string) =>
+    host.attempt(`plenum credentials invite --host airflow.example.com | plenum credentials join --yes ${flags}`)
+  const succeeded = (text: RegExp) => ({ status: 0, stdout: expect.stringMatching(text) })
+  expect(await join('--api-user web')).toMatchObject(succeeded(/api.service: .*pages show Vault, read-only/))
+
+  await host.run("sed -i 's/^  dev: {/& airflow_writes: all,/' plenum.yaml; plenum apply --yes")
+  expect((await join('--user airflow')).stderr).toContain('pass --api-user')
+  expect((await join('--api-user airflow')).stderr).toContain('also runs DAG code')
+  expect(await join('')).toMatchObject(succeeded(/api.service: .*pages show Vault and edit it/))
+  const login = `/etc/${UNIT}/api-server/writer_login.json`
+  const secretId = (await host.run(`cat /var/lib/${UNIT}/airflow-writer/secret_id`)).stdout
+  const readBy = async (user: string) =>
+    (await host.attempt(`grep -rlsF -e ${secretId} /etc /var/lib`, { user })).stdout
+  expect([await readBy('web'), await readBy('airflow')]).toEqual([`${login}\n`, ''])
+  await host.run(`rm ${login}; ${TIMER}`)
+  expect([await readBy('web'), await readBy('airflow')]).toEqual([`${login}\n`, ''])
+
+  await host.run(`sed 's/api-server/triggerer/' /etc/systemd/system/api.service >/etc/systemd/system/extra.service
+    systemctl daemon-reload`)
+  expect((await join('')).stderr).toContain('extra.service runs as user web too')
+})
+
 const CLONE = `useradd --create-home deploy
 cd ~/hub
 sed -i -e 's/backend: plenum/&, compose: true/' -e 's/field: key/&, to: [till]/' -e 's/^  dev: {/& airflow_writes: true,/' -e '/^environments/a\\  laptop: { vault: embedded }' plenum.yaml

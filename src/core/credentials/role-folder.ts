@@ -27,7 +27,7 @@ import { caCopy } from './ca-copies.ts'
 import type { ClientFile } from './client-file.ts'
 import { managedFiles } from './managed-files.ts'
 import { packageFiles, programFile } from './package-files.ts'
-import { PAGE_LOGIN, pluginFiles, type PluginSettings, WRITER_LOGIN } from './plugin-files.ts'
+import { PAGE_LOGIN, pluginFiles, type PluginSettings, pluginText, WRITER_LOGIN } from './plugin-files.ts'
 import { waitProgram } from './wait-program.ts'
 import { envVarsFiles } from './env-vars-files.ts'
 import type { ListedVariable } from '../../vault/listed-variables.ts'
@@ -192,6 +192,16 @@ function pythonFiles(path: string, folder: RoleFolder, options: SettingsOptions,
       ? plugin.map((one) => absent(one.path))
       : [...packageFiles(path, options), ...plugin]
   return [...code, ...envVarsFiles(path, folder.envVars)]
+}
+
+/** For an API server that has its own Unix user. It finds the package and the certificates in the role's folder. */
+export function serverFiles(path: string, { options, login, plugin }: RoleFolder): ClientFile[] {
+  if (options === undefined) return []
+  return [
+    kwargsFile(credentialFiles(path).kwargs, options, login),
+    ...pluginLogins(path, options, plugin, true),
+    { path: join(path, 'plugin.json'), text: sensitive(pluginText(plugin.settings, options)) },
+  ]
 }
 
 function agentClientFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[] {

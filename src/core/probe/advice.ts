@@ -15,6 +15,7 @@ import { usualHint } from './hints.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
+type Fault = Readonly<Record<'message' | 'hint', string>>
 type Advice = Pick<Observation, 'message' | 'hint'>
 
 const fallbacks = () =>
@@ -140,11 +141,7 @@ function pageAdvice(
         "upgrade Plenum. The API server's log has the error",
       )
     case 'login':
-      return {
-        state: 'problem',
-        message: `${PAGES} show an error, because role airflow-page has no login there, or may not list entries`,
-        hint: usualHint('writerLogin'),
-      }
+      return { state: 'problem', ...viewerFault() }
     case 'files':
     case 'no-role':
       // The wheel may be all that Airflow has of Plenum.
@@ -159,7 +156,23 @@ const joinAsServer = (): string =>
 
 const UNSAVED = 'connections that are saved in Airflow cannot reach Vault'
 
-function writerProblem({ hub, target }: Deployment, { writer }: Answered): Advice | undefined {
+function writerProblem({ hub, target }: Deployment, answer: Answered): Advice | undefined {
+  if (answer.writer?.state !== 'off' || target.airflowWrites !== true) return writerFault(answer)
+  const isOnHost = target.kind === 'remote' && hub.airflow.compose !== true && target.chartValues === undefined
+  return { message: `${UNSAVED}, despite airflow_writes`, hint: isOnHost ? joinAsServer() : usualHint('deliverWriter') }
+}
+
+/** The faults that show without plenum.yaml, so that a joined host can report them too. */
+export function pluginFaults(answer: Answered): Fault[] {
+  return [writerFault(answer) ?? [], answer.writer?.pages === 'login' ? viewerFault() : []].flat()
+}
+
+const viewerFault = (): Fault => ({
+  message: `${PAGES} show an error, because role airflow-page has no login there, or may not list entries`,
+  hint: usualHint('writerLogin'),
+})
+
+function writerFault({ writer }: Answered): Fault | undefined {
   if (writer?.state === 'exposed')
     return {
       message: 'DAG code can read the login that writes connections to Vault',
@@ -167,13 +180,6 @@ function writerProblem({ hub, target }: Deployment, { writer }: Answered): Advic
     }
   if (writer?.state === 'no-login')
     return { message: `${UNSAVED}, because the API server lacks the writing login`, hint: usualHint('deliverWriter') }
-  if (writer?.state === 'off' && target.airflowWrites === true) {
-    const isOnHost = target.kind === 'remote' && hub.airflow.compose !== true && target.chartValues === undefined
-    return {
-      message: `${UNSAVED}, despite airflow_writes`,
-      hint: isOnHost ? joinAsServer() : usualHint('deliverWriter'),
-    }
-  }
   if (writer?.failure === undefined) return undefined
   return {
     message: `${UNSAVED}, because role airflow-writer cannot use Vault (${writer.failure.cause})`,

@@ -133,7 +133,7 @@ it('accepts equal rows where Airflow writes, and fails if a save would not reach
   expect(await check(server({ state: 'on' }))).toBe('ok')
   expect(await check(server({ state: 'on' }), false)).toBe('ok, airflow-fallback warning')
   expect(await check(server({ state: 'on' }, { hiddenRows: ['connection:a'] }))).toBe('ok, airflow-fallback warning')
-  for (const [pages, state] of Object.entries({ vault: 'ok', version: 'ok', policy: 'warning', internals: 'warning' }))
+  for (const [pages, state] of Object.entries({ vault: 'ok', version: 'ok', login: 'problem', internals: 'warning' }))
     expect(await check(server({ state: 'on', pages }))).toBe(`ok, airflow-pages ${state}`)
   for (const writer of [{ state: 'off' }, { state: 'no-login' }, { state: 'failed', failure: REJECTED.failure }])
     expect(await check(server(writer)), writer.state).toBe('ok, airflow-writer problem')

@@ -13,6 +13,7 @@
 import { usesLocalVault } from '../../core/runtime/with-vault.ts'
 import { requireUnix } from '../../base/system/platform.ts'
 import { NotEditable } from '../../hub/index.ts'
+import { isWritingUndecided } from '../../hub/rules/airflow-writes.ts'
 import type { Plan } from '../../core/plan/index.ts'
 import { commandLine } from '../../base/findings/command-line.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -52,6 +53,8 @@ export interface AdoptOptions extends PlanOptions, ConfirmationOptions {
   readonly yes?: boolean | undefined
   /** False if `approve` does not ask about the proposal, so that it gives no consent to ask Airflow. Default true. */
   readonly givesConsent?: boolean | undefined
+  /** Called before a release is first connected, if it could have `airflow_writes`. Returns whether to set that. */
+  readonly offerWrites?: (() => Promise<boolean>) | undefined
 }
 
 /** The result of `plenum adopt`. A dry run predicts the outcome of a real run, but skips verification. */
@@ -189,6 +192,9 @@ function stopped(planned: Planned, left: readonly Step[]): Adoption {
 async function planWithAirflow(survey: Survey, options: AdoptOptions): Promise<Planned> {
   const first = await planAdoption(survey, options)
   const { project, connection, refusal } = first
+  const isNewRelease = survey.early.target.chartValues === undefined && first.hub.target.chartValues !== undefined
+  if (isNewRelease && connection !== undefined && isWritingUndecided(first.hub) && (await options.offerWrites?.()))
+    return planAdoption(first.survey, { ...options, allowsWrites: true })
   // Airflow may have the provider although its files do not show that.
   const isOpen = refusal instanceof NotWirable || (connection !== undefined && project.draft.changed().length > 0)
   if (options.dryRun === true || !project.hasContainers || !isOpen || survey.observed.unasked !== undefined)

@@ -20,6 +20,11 @@ export function checkAirflowWrites({ draft: { hub }, findings }: RuleContext): v
   }
 }
 
+/** Whether the environment could have `airflow_writes`, and plenum.yaml has not decided. */
+export function isWritingUndecided({ hub, target }: { readonly hub: Hub; readonly target: VaultTarget }): boolean {
+  return target.airflowWrites === undefined && obstacleToWriting(hub, target) === undefined
+}
+
 export function obstacleToWriting({ teams, airflow }: Hub, target: VaultTarget): string | undefined {
   if (teams !== undefined) return "with team isolation, because the API server would reach every team's connections"
   if (!wantsPlenumBackend(airflow)) return 'without `airflow.backend: plenum`'

@@ -7,6 +7,7 @@ import type { Observer } from '../../../core/runtime/observer.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { hostToAdopt } from '../host/recognise.ts'
 import { adoptHostCommand, answerJoin } from './host.ts'
+import { askAboutWrites, howToAllowWrites } from './offer-writes.ts'
 import { oldCopiesCommand } from './old-copies.ts'
 import { ask, showProposal } from './prompts.ts'
 import { showAlertConnections, showReaders, showSummary, showVerdict, showServices } from './output.ts'
@@ -33,6 +34,7 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
     yes || (screen.interactive && (await askYesNo(question, false, screen.io)))
   let hidden: Proposal | undefined
   let isShown = false
+  let isUnasked = false
   const adoption = await interruptible((signal) =>
     adopt(path, {
       ...options,
@@ -50,6 +52,11 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
         if (!dryRun) showUnmovable(proposal, screen)
         isShown = true
       },
+      async offerWrites() {
+        const answer = await askAboutWrites(options, screen)
+        isUnasked = answer === undefined
+        return answer === true
+      },
       mayRun: (setting) => may(`Run the command in ${visible(setting)} to read Airflow's database?`),
       async approve() {
         if (hidden !== undefined && !yes && (await may('Show the diff first?'))) showProposal(hidden, screen, true)
@@ -66,6 +73,7 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
   if (adoption.setupScript !== undefined) screen.print(adoption.setupScript)
   if (!isShown) showServices(adoption, screen)
   screen.say(`\n${results(adoption).join('\n')}`)
+  if (isUnasked && status === 'done') screen.say(howToAllowWrites(options.environment))
   showVerdict(adoption, screen, all)
   showSecrets(adoption, screen, all || dryRun)
   if (adopted || status !== 'unchanged') showNames(adoption, screen)

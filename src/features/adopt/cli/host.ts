@@ -16,6 +16,7 @@ import { adoptHost, type HostAdoption, type HostChanges } from '../host/adopt-ho
 import { todayOfClone } from '../host/compare-clone.ts'
 import type { Unconnected } from '../host/recognise.ts'
 import { someOf } from '../model/step.ts'
+import { askAboutWrites, howToAllowWrites } from './offer-writes.ts'
 import { showNeededLines } from './old-copies.ts'
 import type { AdoptFlags } from './options.ts'
 
@@ -68,7 +69,19 @@ export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, 
   }
   if (status === 'planned') return 3
   showOutcome(adoption, adopted, options, screen)
+  if (adopted && adoption.mayWrite) await offerWrites(clone, options, screen)
   return adopted ? 0 : 1
+}
+
+/** Adopt changes no file on a host, so the setting is one more line for the user to commit. */
+async function offerWrites({ project }: Unconnected, options: AdoptFlags, screen: Screen): Promise<void> {
+  const answer = await askAboutWrites(options, screen)
+  if (answer === undefined) screen.say(howToAllowWrites(options.environment))
+  if (answer !== true) return
+  screen.say('On your own machine, add this to plenum.yaml, and apply it before you invite this host:')
+  screen.print(`environments:\n  ${options.environment}:\n    airflow_writes: all`)
+  if (!project.hasContainers)
+    screen.say('Run the API server as a Unix user of its own, and pass --api-user to `credentials join`.')
 }
 
 function showChanges({ added, replaced }: HostChanges, screen: Screen): void {

@@ -21,6 +21,7 @@ import { readHubValues } from '../../../core/switch-over/vault-values.ts'
 import { blocked } from '../../../core/workloads/launcher.ts'
 import { findLocalWorkloads } from '../../../core/workloads/local.ts'
 import type { FoundWorkloads } from '../../../core/workloads/workload.ts'
+import { isWritingUndecided } from '../../../hub/rules/airflow-writes.ts'
 import { readingCode } from '../../../sources/clean-up/index.ts'
 import type { FoundEntry } from '../../../sources/read/index.ts'
 import { gatherFacts, projectFiles, rowUsesOf } from '../../doctor/index.ts'
@@ -59,6 +60,8 @@ export interface HostAdoption extends HostChanges {
   /** The declared names that Vault has no value for, and that the host does not have either. */
   readonly missing: readonly ValueName[]
   readonly envLines: readonly EnvLines[]
+  /** Whether plenum.yaml could have `airflow_writes`, and has not decided. */
+  readonly mayWrite: boolean
   /** What a first connection would find now. */
   readonly comparison: Comparison
 }
@@ -119,6 +122,7 @@ export async function adoptHost(clone: Unconnected, options: HostOptions): Promi
       lines: overrideLines(open.hub, environment, entriesOf(fresh.writes.filter(isWritten))),
       missing: after.filter((one) => one.digests === undefined && !onHost.has(nameOf(one))),
       envLines: envLinesOf(project, after),
+      mayWrite: isWritingUndecided(open),
       comparison: compareValues(today, after),
     }
   })

@@ -54,6 +54,7 @@ export function declare(project: Project, survey: Survey, options: Declaring): D
         wired = withEnvironment(wired, [options.environment, 'chart_values'], file)
       const corrected = withoutGuess(wired, { environment: options.environment, release: own, namespace }, wrongGuess)
       wired = withAccounts(project, release, corrected, declared.reopen(corrected), options)
+      if (options.allowsWrites === true) wired = withEnvironment(wired, [options.environment, 'airflow_writes'], 'all')
     })
   const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
   project.draft.write(HUB_FILE, text)

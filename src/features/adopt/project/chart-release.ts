@@ -20,6 +20,8 @@ export interface ChartOptions extends VaultOptions, ReleaseOptions {
   readonly kubeContext?: string | undefined
   /** Chooses a chart over the repository's other deployments, although plenum.yaml records none. Default false. */
   readonly prefersChart?: boolean | undefined
+  /** Sets `airflow_writes: all`. Default false. */
+  readonly allowsWrites?: boolean | undefined
   readonly airflowVersion?: string | undefined
   readonly signal: AbortSignal
 }

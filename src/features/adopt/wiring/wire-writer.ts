@@ -29,7 +29,7 @@ const hasBase = (yaml: SharedYaml, service: string): boolean =>
   yaml.at(extendsOf(service, 'service')) === API_SERVER_BASE.service &&
   isGeneratedComposeFile(yaml.at(extendsOf(service, 'file')))
 
-/** Returns the edit of plenum.yaml. Only a local Vault is turned on, and only if the user has not decided. */
+/** Returns the edit of plenum.yaml. Only the Vault service is turned on, and only if the user has not decided. */
 export function wireWriter(project: Project, survey: Survey, open: OpenHub): (text: string) => string {
   const { hub, target, environment } = open
   const { draft } = project

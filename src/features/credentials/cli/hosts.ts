@@ -45,17 +45,20 @@ export async function join(given: JoinFlags, screen: Screen): Promise<number> {
 
 async function joinWith(invitation: Invitation, given: JoinFlags, screen: Screen): Promise<number> {
   const isPlain = (given.compose ?? given.user ?? given.python ?? given.overwrite) === undefined
-  const options = isPlain ? { ...given, ...earlierJoin(invitation) } : given
+  const options = isPlain ? { ...earlierJoin(invitation), ...given } : given
   const python = options.python === undefined ? undefined : resolve(options.python)
   const how = {
     user: options.user,
+    apiUser: options.apiUser,
     python,
     overwrite: options.overwrite,
     acceptVault: options.acceptVault,
     observer: screen,
   }
-  if (invitation.purpose === 'ci' && (options.compose ?? python) !== undefined)
-    throw usageError('--compose and --python do not apply to a CI runner', 'pass only --user')
+  if (invitation.purpose === 'ci' && (options.compose ?? options.apiUser ?? python) !== undefined)
+    throw usageError('--compose, --api-user and --python do not apply to a CI runner', 'pass only --user')
+  if (options.compose !== undefined && options.apiUser !== undefined)
+    throw usageError('--api-user does not apply to a host that has joined with --compose')
   const plan = await interruptible(async (signal) =>
     options.compose === undefined
       ? (invitation.purpose === 'ci' ? planRunnerJoin : planJoin)(invitation, { ...how, signal })

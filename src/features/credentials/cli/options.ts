@@ -45,9 +45,10 @@ export type InviteFlags = Flags<typeof INVITE_OPTIONS>
 export const JOIN_OPTIONS = {
   '--compose <folder>': {
     help: "connect the compose file of the hub's clone in this folder, instead of systemd services",
-    conflicts: ['python'],
+    conflicts: ['python', 'apiUser'],
   },
   '--user <name>': "the user that runs Airflow, Compose or CI jobs (default: airflow, or the clone's owner)",
+  '--api-user <name>': "the user of Airflow's API server, if it has its own, as airflow_writes requires",
   '--python <path>': "Airflow's Python interpreter, for the check (default: the one that its services use)",
   '--overwrite': 'override a secrets backend that was set up in another way, or for another user, role or environment',
   ...ACCEPT_VAULT,

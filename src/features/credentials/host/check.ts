@@ -3,6 +3,7 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { fingerprintKey } from '../../../base/sensitive/index.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
 import { type Answered, type ProbeAnswer, type ProbedId, subjectOf } from '../../../core/probe/answer.ts'
+import { pluginFaults } from '../../../core/probe/advice.ts'
 import { type Cause, causesOf, explainFailure } from '../../../core/probe/causes.ts'
 import { runProbe } from '../../../core/probe/run.ts'
 import { EFFECTS } from '../../../core/probe/verdict.ts'
@@ -109,7 +110,8 @@ export function faultOf(answer: ProbeAnswer): Fault | undefined {
   return isTotal ? unusable(explainFailure(failure, backend.kwargsFrom)) : undefined
 }
 
-function judgeLookups({ airflow, results }: Answered, lookups: readonly ProbedId[]): Omit<HostCheck, 'name'> {
+function judgeLookups(answer: Answered, lookups: readonly ProbedId[]): Omit<HostCheck, 'name'> {
+  const { airflow, results, writer } = answer
   const missed = lookups.map(subjectOf).flatMap((subject) => {
     const { source = 'none', delivery } = results.get(subject) ?? {}
     return source === 'vault' || delivery === 'skipped' ? [] : `${subject} (${EFFECTS[source]})`
@@ -120,10 +122,14 @@ function judgeLookups({ airflow, results }: Answered, lookups: readonly ProbedId
       message: `Airflow ${airflow} does not get these from Vault: ${abridged(missed, 5)}`,
       hint: `run ${plenum('verify')} in the hub to see why`,
     }
+  const [fault] = pluginFaults(answer)
+  if (fault !== undefined) return { state: 'problem', ...fault }
+  const pages =
+    writer?.pages === 'vault' ? `. Its pages show Vault${writer.state === 'on' ? ' and edit it' : ', read-only'}` : ''
   const count = [...results].filter(([, { source }]) => source === 'vault').length
   return {
     state: 'ok',
-    message: `Airflow ${airflow} logs in and reads ${plural(count, 'entry', 'entries')} from Vault`,
+    message: `Airflow ${airflow} logs in and reads ${plural(count, 'entry', 'entries')} from Vault${pages}`,
   }
 }
 

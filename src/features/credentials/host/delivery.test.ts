@@ -18,6 +18,16 @@ it('delivers from a stored sample of format 1, for one user only', () => {
   expect(statSync(kwargs).mode & 0o777).toBe(0o400)
 })
 
+it("delivers from a stored sample of format 3, with the API server's own folder", () => {
+  const folder = mkdtempSync(join(tmpdir(), 'plenum-delivery-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const sample = `{ "version": 3, "folder": "/etc/plenum", "uid": 1, "files": [], "server": { "folder": ${JSON.stringify(folder)},
+    "uid": ${process.getuid?.()}, "files": [{ "name": "writer_login.json", "text": "{}", "role": "airflow-writer" }] } }`
+  writeFileSync(join(folder, 'delivery.json'), sample)
+  deliver(readDelivery(join(folder, 'login.json')), () => ({ roleId: 'r', secretId: sensitive('made-up') }))
+  expect(statSync(join(folder, 'writer_login.json'))).toMatchObject({ mode: 0o100400, uid: process.getuid?.() })
+})
+
 it.each(['../x', '/x', 'a/../..', '..', ''])("rejects the file name '%s'", (name) => {
   expect(() => parseDetails({ files: [{ name, text: null }], lookups: [] })).toThrow('cannot read the settings')
 })

@@ -29,6 +29,8 @@ export interface FileTemplate {
 /** The details of an invitation. They contain no value of an entry, and no digest of one. */
 export interface AirflowDetails {
   readonly files: readonly FileTemplate[]
+  /** The folder of an API server that has its own user. Only it may have the writing login. */
+  readonly serverFiles: readonly FileTemplate[]
   readonly lookups: readonly ProbedId[]
   /** These may be missing without anything being wrong with the host. */
   readonly external: readonly ProbedId[]
@@ -62,6 +64,8 @@ export interface Delivery {
   /** Without Compose: when Airflow's settings last changed in Unix ms, a file that has them, and `--python`. */
   readonly launch?: { readonly since: number; readonly file: string; readonly python?: string | undefined } | undefined
   readonly writer?: Pick<Delivery, 'folder' | 'files'> | undefined
+  /** Without Compose: an API server that has its own user. */
+  readonly server?: Pick<Delivery, 'folder' | 'files' | 'uid'> | undefined
 }
 
 const FILES = z.array(
@@ -85,6 +89,7 @@ const IDS = z.array(ID)
 const LOCATION = ID.extend({ path: z.string(), keys: z.array(z.string()).optional(), isFile: z.boolean().optional() })
 const DETAILS = z.object({
   files: FILES,
+  serverFiles: FILES,
   lookups: IDS,
   external: IDS,
   isServed: z.boolean(),
@@ -92,13 +97,14 @@ const DETAILS = z.object({
   compose: z.object({ files: FILES, writerFiles: FILES, envs: ENVS }).optional(),
 })
 const DELIVERY = z.object({
-  version: z.literal([1, 2]),
+  version: z.literal([1, 2, 3]),
   folder: z.string().startsWith('/'),
   uid: z.int(),
   files: FILES,
   compose: z.object({ envFolder: z.string().startsWith('/'), envs: ENVS }).optional(),
   launch: z.object({ since: z.number(), file: z.string(), python: z.string().optional() }).optional(),
   writer: z.object({ folder: z.string().startsWith('/'), files: FILES }).optional(),
+  server: z.object({ folder: z.string().startsWith('/'), uid: z.int(), files: FILES }).optional(),
 })
 
 export const SECRET_MODE = 0o400
@@ -116,7 +122,8 @@ export const deliveryFile = (loginFile: string): string => join(dirname(loginFil
 
 export function deliveryText({ files, ...rest }: Delivery): string {
   const changing = files.filter(({ text, role }) => text === null || role !== undefined)
-  return `${JSON.stringify({ version: rest.compose === undefined ? 1 : 2, ...rest, files: changing }, undefined, 2)}\n`
+  const version = rest.server === undefined ? (rest.compose === undefined ? 1 : 2) : 3
+  return `${JSON.stringify({ version, ...rest, files: changing }, undefined, 2)}\n`
 }
 
 /** @throws {CommandError}, or a system error */
@@ -142,7 +149,7 @@ export function withCredentials(template: string, { roleId, secretId }: Credenti
 
 /** A role without credentials keeps its file. */
 export function deliver(
-  { folder, uid, files, compose, writer }: Delivery,
+  { folder, uid, files, compose, writer, server }: Delivery,
   heldBy: (role: string) => Credentials | undefined,
 ): void {
   const [owner, mode] = compose === undefined ? [uid, SECRET_MODE] : [0, 0o644]
@@ -153,6 +160,7 @@ export function deliver(
     if (text !== null && credentials !== undefined) writeFor(owner, path, withCredentials(text, credentials), mode)
   }
   if (writer !== undefined) deliver({ ...writer, uid, compose }, heldBy)
+  if (server !== undefined) deliver(server, heldBy)
 }
 
 /** Returns whether the file changed. */

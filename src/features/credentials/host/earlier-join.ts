@@ -9,6 +9,7 @@ import { layoutOf } from './layout.ts'
 interface JoinChoices {
   readonly compose?: string | undefined
   readonly user?: string | undefined
+  readonly apiUser?: string | undefined
   readonly python?: string | undefined
 }
 
@@ -16,6 +17,11 @@ interface JoinChoices {
 export function earlierJoin(invitation: Invitation): JoinChoices {
   const { loginFile, servedFile } = layoutOf(invitation)
   if (invitation.purpose !== 'airflow' || !existsSync(loginFile)) return {}
-  const { uid, compose, launch } = readDelivery(loginFile)
-  return { user: String(uid), compose: compose && readServed(dirname(servedFile))?.folder, python: launch?.python }
+  const { uid, compose, launch, server } = readDelivery(loginFile)
+  return {
+    user: String(uid),
+    apiUser: server && String(server.uid),
+    compose: compose && readServed(dirname(servedFile))?.folder,
+    python: launch?.python,
+  }
 }

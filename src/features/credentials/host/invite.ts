@@ -7,7 +7,7 @@ import { sensitive } from '../../../base/sensitive/index.ts'
 import { type AirflowEndpoint, servesPage, settingsOptions } from '../../../core/credentials/airflow-files.ts'
 import { listedVariables } from '../../../core/env-files/declared.ts'
 import { endpointForClients } from '../../../core/credentials/read-role-folder.ts'
-import { filesOfRole, type RoleFolder } from '../../../core/credentials/role-folder.ts'
+import { filesOfRole, type RoleFolder, serverFiles as filesOfServer } from '../../../core/credentials/role-folder.ts'
 import { inSession } from '../../../core/entries/find.ts'
 import {
   type CreatedInvitation,
@@ -38,6 +38,7 @@ import { plenum } from '../../../base/findings/command-line.ts'
 /** A runner has no Airflow, so it gets no files and repeats no lookups. */
 const RUNNER_DETAILS = {
   files: [],
+  serverFiles: [],
   lookups: [],
   external: [],
   isServed: false,
@@ -71,6 +72,8 @@ export async function inviteAirflowHost(
     const endpoint = endpointForClients(hub, session.endpoint)
     const folder = folderOnHost(hub, roles, endpoint, options)
     const files = templatesOf(filesOfRole(folder), folder.files.folder)
+    const { serverFolder } = layoutOf({ hub: hub.hub.name, environment: hub.environment })
+    const serverFiles = templatesOf(filesOfServer(serverFolder, folder), serverFolder)
     const compose = hub.hub.airflow.compose === true ? composeDetails(hub, folder) : undefined
     // The host lists connections and variables itself, which keeps the invitation of a large hub small.
     const locations = declaredLocations(hub.hub, roles.reader).filter(({ kind }) => kind === 'env' || kind === 'option')
@@ -78,7 +81,9 @@ export async function inviteAirflowHost(
     const records = await listSecrets(session.client, hub.hub.vault.mount, hostRecordsFolder(hub.hub), options.signal)
     // Only a host that has reported has a folder.
     const isServed = records.some((record) => /^airflow\..*\/$/.test(record))
-    const details = sensitive(JSON.parse(JSON.stringify({ files, lookups, external, values, isServed, compose })))
+    const details = sensitive(
+      JSON.parse(JSON.stringify({ files, serverFiles, lookups, external, values, isServed, compose })),
+    )
     return { ...(await createInvitation(session, { ...order, details })), role: shortRoleName(roles.reader) }
   })
 }

@@ -157,6 +157,7 @@ export function joinCompose(
     for (const name of readdirSync(envFolder))
       if (!files.some(({ path }) => path === join(envFolder, name))) rmSync(join(envFolder, name))
     await labelForContainers(mounted, { PATH: SYSTEM_PATH })
+    rmSync(layout.serverFolder, { recursive: true, force: true })
     if (writer === undefined) rmSync(layout.writer, { recursive: true, force: true })
     else await labelForContainers(writer.folder, { PATH: SYSTEM_PATH })
     return { checks, compared }

@@ -13,7 +13,7 @@ import { describeLogin, joinWith, withLogins } from './install.ts'
 import type { Joined, JoinOptions, JoinPlan } from './join.ts'
 import { layoutOf } from './layout.ts'
 
-type RunnerPlan = Omit<JoinPlan, 'services' | 'isFirst'> & { readonly services?: undefined }
+type RunnerPlan = Omit<JoinPlan, 'services' | 'server' | 'isFirst'> & { readonly services?: undefined }
 
 /** Changes nothing, and leaves the invitation unused. @throws {CommandError | VaultError} */
 export async function planRunnerJoin(

@@ -21,13 +21,14 @@ import { requireSystemdHost } from '../../../core/systemd/host.ts'
 import { changeOf, install, type Installation, type SystemFile } from '../../../core/systemd/installation.ts'
 import { backendConfig } from '../../../core/workloads/local-settings.ts'
 import { type Account, requireAccount } from './account.ts'
+import { needsApiUser, requireOnlyApiServer } from './api-server.ts'
 import { checkAirflow, type CheckTarget, type HostCheck, userTarget } from './check.ts'
 import { requireHostUnchanged } from './compare-host.ts'
-import { type AirflowDetails, SECRET_MODE, settingsSince, withCredentials } from './delivery.ts'
+import { type AirflowDetails, type FileTemplate, SECRET_MODE, settingsSince, withCredentials } from './delivery.ts'
 import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './install.ts'
 import { dropIn, dropInPath, type HostLayout, layoutOf } from './layout.ts'
 import { isProjectRole } from './project-env.ts'
-import { environmentOf, otherBackendVariables, pythonOf, servicesOf } from './services.ts'
+import { type AirflowService, environmentOf, otherBackendVariables, pythonOf, servicesOf } from './services.ts'
 import { type ServiceWithEnv, todayInServices } from './today.ts'
 import { MANUAL_SET_UPS, requireRunnerApart } from '../../../core/hosts/runner.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
@@ -35,6 +36,8 @@ import { plenum } from '../../../base/findings/command-line.ts'
 export interface JoinOptions extends OperationOptions {
   /** The user that Airflow runs as, by default `airflow`. With Compose, the one who runs it: the clone's owner. */
   readonly user?: string | undefined
+  /** The user that the API server runs as, if it has its own. */
+  readonly apiUser?: string | undefined
   /** Airflow's interpreter. Default: the one that its services use. */
   readonly python?: string | undefined
   /** Allows overriding a secrets backend that was set up in another way. */
@@ -47,6 +50,8 @@ export interface JoinPlan {
   readonly invitation: Invitation
   readonly layout: HostLayout
   readonly account: Account
+  /** The API server's own user. */
+  readonly server: Account | undefined
   /** Each with its environment, as it is without the files of an earlier `join`. */
   readonly services: readonly ServiceWithEnv[]
   /** Whether Airflow does not read the hub yet. */
@@ -76,37 +81,49 @@ export async function planJoin(invitation: Invitation, options: JoinOptions): Pr
       "this invitation is for a project's containers too",
       "pass --compose with the folder of the hub's clone",
     )
-  if (invitation.roles.some(({ short }) => short === WRITER))
-    throw usageError(
-      "this invitation has the writing role, which only the API server's container may get",
-      `pass --compose with the folder of the hub's clone, or invite this host with ${plenum('credentials invite airflow')}`,
-    )
+  if (options.apiUser === undefined && invitation.roles.some(({ short }) => short === WRITER)) throw needsApiUser()
   const account = await requireAccount(options.user ?? 'airflow')
+  const hint = "pass --api-user with the unprivileged user that runs only Airflow's API server"
+  const server = options.apiUser === undefined ? undefined : await requireAccount(options.apiUser, hint)
+  const ofServer = server === undefined ? [] : await servicesOf(server)
+  if (server !== undefined) requireOnlyApiServer(server, account, ofServer)
   await checkInvitation(invitation, options.signal)
   const services = []
-  for (const service of await servicesOf(account)) {
+  for (const service of [...(await servicesOf(account)), ...ofServer]) {
     const properties = service.properties.filter((one) => !one.startsWith(`EnvironmentFile=${layout.airflowFolder}/`))
     services.push({ service, env: await environmentOf({ ...service, properties }) })
   }
   const isNew = !existsSync(layout.loginFile)
-  const earlier = isNew ? otherSetUps(services) : otherJoin(layout, account, invitation)
+  const earlier = isNew ? otherSetUps(services) : otherJoin(layout, account, server, invitation)
   if (earlier.length > 0 && options.overwrite !== true)
     throw new CommandError('host-unfit', `Airflow is already set up with ${earlier.join(', ')}; nothing was changed`, {
       hint: isNew
         ? `to override that, pass --overwrite. The old files stay, and their secret ID works until you run ${plenum('credentials retire')}`
         : 'a host has one user and one role for each environment. To take the credentials away from the earlier ones, pass --overwrite',
     })
-  const roles = invitation.roles.map(({ short }) => short).join(', ')
+  const shorts = invitation.roles.map(({ short }) => short)
+  const roles = shorts.filter((short) => short !== WRITER).join(', ')
   const changes = [
     describeLogin(invitation, layout),
     `write Airflow's settings and credentials (${roles}) to ${layout.airflowFolder}, for user ${account.name}`,
+    ...(server
+      ? [`write the API server's credentials (${shorts.join(', ')}) to ${layout.serverFolder}, for user ${server.name}`]
+      : []),
     ...services.map(({ service: { unit } }) => `connect ${unit} with ${dropInPath(unit)}`),
     ...earlier.map((one) => `override ${one}`),
     ...backendsInConfig(account, services).map((one) => `override ${one}: import its secrets first`),
     `enable and start ${layout.unit}.timer`,
   ]
   const isFirst = isNew && !MANUAL_SET_UPS.some((path) => existsSync(path))
-  return { invitation, layout, account, services, isFirst, changes: isFirst ? [COMPARISON, ...changes] : changes }
+  return {
+    invitation,
+    layout,
+    account,
+    server,
+    services,
+    isFirst,
+    changes: isFirst ? [COMPARISON, ...changes] : changes,
+  }
 }
 
 function otherSetUps(services: JoinPlan['services']): string[] {
@@ -131,15 +148,18 @@ function backendsInConfig({ home }: Account, services: JoinPlan['services']): st
 }
 
 function otherJoin(
-  { loginFile, airflowFolder, servedFile }: HostLayout,
+  { loginFile, airflowFolder, serverFolder, servedFile }: HostLayout,
   account: Account,
+  server: Account | undefined,
   invitation: Invitation,
 ): string[] {
   const owner = statSync(credentialFiles(airflowFolder).kwargs, { throwIfNoEntry: false })?.uid ?? account.uid
   const [reader] = readHostLogin(loginFile).roles
+  const serverOwner = statSync(credentialFiles(serverFolder).kwargs, { throwIfNoEntry: false })?.uid
   return [
     ...(existsSync(servedFile) ? ['--compose'] : []),
     ...(owner === account.uid ? [] : [`credentials for user ID ${owner}`]),
+    ...([undefined, server?.uid].includes(serverOwner) ? [] : [`--api-user ${serverOwner}`]),
     ...(reader?.name === invitation.roles[0]?.name ? [] : [`role ${reader?.short}`]),
   ]
 }
@@ -160,7 +180,13 @@ export function joinHost(plan: JoinPlan, options: JoinOptions): Promise<Joined> 
         checkAirflow(await targetsOf(plan, details, options), details, options),
       ),
     )
-    for (const path of [layout.servedFile, layout.envFolder, layout.mounted, layout.writer])
+    for (const path of [
+      layout.servedFile,
+      layout.envFolder,
+      layout.mounted,
+      layout.writer,
+      ...(plan.server ? [] : [layout.serverFolder]),
+    ])
       rmSync(path, { recursive: true, force: true })
     return {
       compared,
@@ -191,65 +217,80 @@ function settingsOf({ airflowFolder }: HostLayout, { files }: AirflowDetails): s
 }
 
 /** systemd does not expand variables, so each service gets the settings with its own PYTHONPATH written out. */
-function serviceSettings(layout: HostLayout, details: AirflowDetails, own: string | undefined): string {
+function serviceSettings(layout: HostLayout, details: AirflowDetails, folder: string, own: string | undefined): string {
   const { airflowFolder } = layout
   const lines = settingsOf(layout, details)
+    .replaceAll(credentialFiles(airflowFolder).kwargs, credentialFiles(folder).kwargs)
     .split('\n')
     .filter((line) => !line.startsWith('#') && line !== pythonPathLine(airflowFolder))
   return `${lines.join('\n')}PYTHONPATH=${shellQuote(pythonPathWith(airflowFolder, own))}\n`
 }
 
+/** Returns the folder with the service's logins. */
+function folderOf({ layout, server }: JoinPlan, service: AirflowService | undefined): string {
+  return server && service?.properties.includes(`User=${server.name}`) ? layout.serverFolder : layout.airflowFolder
+}
+
 /** Returns the file that systemd reads for the service with this index. */
-function serviceSettingsFile({ airflowFolder }: HostLayout, details: AirflowDetails, index: number): string {
-  return hasPython(details) ? join(airflowFolder, `service-${index}.env`) : credentialFiles(airflowFolder).settings
+function serviceSettingsFile(plan: JoinPlan, details: AirflowDetails, index: number): string {
+  const folder = folderOf(plan, plan.services[index]?.service)
+  return hasPython(details) || plan.server ? join(folder, `service-${index}.env`) : credentialFiles(folder).settings
 }
 
 const hasPython = ({ files }: AirflowDetails): boolean => files.some(({ name, text }) => name.endsWith('.py') && text)
 
-function installationOf(
-  { layout, account, services }: JoinPlan,
-  redeemed: Redeemed,
-  { python }: JoinOptions,
-): Installation {
-  const { airflowFolder } = layout
+function installationOf(plan: JoinPlan, redeemed: Redeemed, { python }: JoinOptions): Installation {
+  const { layout, account, server, services } = plan
+  const { airflowFolder, serverFolder } = layout
   const { details, issued } = redeemed
-  const forAirflow = details.files.flatMap(({ name, text, role = '' }): SystemFile[] => {
-    const [path, credentials] = [join(airflowFolder, name), issued.get(role)]
-    if (text === null) return []
-    if (credentials === undefined) return [hostFile(path, 0o644, text)]
-    return [{ path, mode: SECRET_MODE, owner: account.name, text: withCredentials(text, credentials) }]
-  })
+  const filesFor = (owner: Account, folder: string, templates: readonly FileTemplate[]): SystemFile[] =>
+    templates.flatMap(({ name, text, role = '' }): SystemFile[] => {
+      const [path, credentials] = [join(folder, name), issued.get(role)]
+      if (text === null) return []
+      if (credentials === undefined) return [hostFile(path, 0o644, text)]
+      return [{ path, mode: SECRET_MODE, owner: owner.name, text: withCredentials(text, credentials) }]
+    })
+  const forAirflow = [
+    ...filesFor(account, airflowFolder, details.files),
+    ...(server === undefined ? [] : filesFor(server, serverFolder, details.serverFiles)),
+  ]
   const connecting = services.map(({ service }, index) =>
     hostFile(
       dropInPath(service.unit),
       0o644,
-      dropIn(layout, serviceSettingsFile(layout, details, index), settingsOf(layout, details)),
+      dropIn(layout, serviceSettingsFile(plan, details, index), settingsOf(layout, details)),
     ),
   )
   // Without a service, the check still runs through systemd.
   const ownPaths = services.length === 0 ? [undefined] : services.map(({ env }) => env.get('PYTHONPATH'))
-  const forServices = (hasPython(details) ? ownPaths : []).map((own, index) =>
-    hostFile(serviceSettingsFile(layout, details, index), 0o644, serviceSettings(layout, details, own)),
+  const forServices = (hasPython(details) || server ? ownPaths : []).map((own, index) =>
+    hostFile(
+      serviceSettingsFile(plan, details, index),
+      0o644,
+      serviceSettings(layout, details, folderOf(plan, services[index]?.service), own),
+    ),
   )
   const settings = hostFile(credentialFiles(airflowFolder).settings, 0o644, settingsOf(layout, details))
   const isSame = [settings, ...connecting].every((file) => changeOf(file) === 'keep')
   const since = (isSame ? settingsSince(layout.loginFile) : undefined) ?? Date.now()
-  const launch = { since, python, file: serviceSettingsFile(layout, details, 0) }
-  const delivery = { folder: airflowFolder, uid: account.uid, files: details.files, launch }
+  const launch = { since, python, file: serviceSettingsFile(plan, details, 0) }
+  const delivery = {
+    folder: airflowFolder,
+    uid: account.uid,
+    files: details.files,
+    launch,
+    server: server && { folder: serverFolder, uid: server.uid, files: details.serverFiles },
+  }
   return withLogins(layout, redeemed, delivery, [...forAirflow, ...forServices, ...connecting])
 }
 
 /** Asks systemd for the services again, so that the check sees which settings really win. */
-async function targetsOf(
-  { account, layout, services: planned }: JoinPlan,
-  details: AirflowDetails,
-  { python }: JoinOptions,
-): Promise<CheckTarget[]> {
-  const { kwargs } = credentialFiles(layout.airflowFolder)
-  if (planned.length === 0) return [userTarget(account, serviceSettingsFile(layout, details, 0), python)]
+async function targetsOf(plan: JoinPlan, details: AirflowDetails, { python }: JoinOptions): Promise<CheckTarget[]> {
+  const { account, server, services: planned } = plan
+  if (planned.length === 0) return [userTarget(account, serviceSettingsFile(plan, details, 0), python)]
   const targets: CheckTarget[] = []
-  for (const service of await servicesOf(account)) {
-    const env = await environmentOf(service)
+  for (const service of [...(await servicesOf(account)), ...(server ? await servicesOf(server) : [])]) {
+    const [env, { kwargs }] = [await environmentOf(service), credentialFiles(folderOf(plan, service))]
     if (env.get('AIRFLOW__SECRETS__BACKEND_KWARGS_CMD')?.includes(kwargs) !== true)
       throw new CommandError('install-failed', `another setting of ${service.unit} overrides the new ones`, {
         hint: `find it with \`systemctl cat ${service.unit}\`, remove it, and join with a new invitation`,

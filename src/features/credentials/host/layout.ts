@@ -12,6 +12,8 @@ export interface HostLayout {
   readonly unit: string
   /** Airflow's user can read this folder, but not write to it. */
   readonly airflowFolder: string
+  /** Without Compose: the logins and settings of an API server that has its own user. */
+  readonly serverFolder: string
   /** Only root can read this folder. */
   readonly stateFolder: string
   readonly loginFile: string
@@ -34,6 +36,7 @@ export function layoutOf({
   return {
     unit,
     airflowFolder,
+    serverFolder: join(airflowFolder, 'api-server'),
     stateFolder,
     loginFile: join(stateFolder, 'login.json'),
     mounted: join(stateFolder, 'container'),

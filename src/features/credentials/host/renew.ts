@@ -7,9 +7,8 @@ import { type RenewedHost, renewHost, type RenewHostOptions, withLoginLock } fro
 import { credentialFiles, readCredentials } from '../../../core/runtime/credential-files.ts'
 import { airflowProcesses, seesAllProcesses } from '../processes.ts'
 import { deliver, deliveryFile, readDelivery, writeFor } from './delivery.ts'
-import { otherBackendVariables, servicesOf } from './services.ts'
+import { joinedServices, otherBackendVariables } from './services.ts'
 import { VaultError } from '../../../vault/index.ts'
-import { requireAccount } from './account.ts'
 import { type EnvTexts, isProjectRole, readAsProject } from './project-env.ts'
 
 /** A CI job logs in once, right after it has read the secret ID. */
@@ -85,12 +84,13 @@ export function refreshHostEnvs(
 
 /** Returns the services of Airflow's user that would start without the settings, or that run with others. @throws {CommandError} */
 export async function findUnconnected(loginFile: string): Promise<string[]> {
-  const { folder, uid, compose } = readDelivery(loginFile)
+  const delivery = readDelivery(loginFile)
+  const { folder, compose } = delivery
   if (compose !== undefined || readHostLogin(loginFile).purpose === 'ci') return []
   const isSettings = (property: string): boolean => property.startsWith(`EnvironmentFile=${folder}/`)
   const joinedAt = statSync(deliveryFile(loginFile)).mtimeMs
   const found: string[] = []
-  for (const one of await servicesOf(await requireAccount(String(uid))))
+  for (const one of await joinedServices(delivery))
     if (!one.properties.some(isSettings) || (await otherBackendVariables(one, folder, joinedAt)).size > 0)
       found.push(one.unit)
   return found

@@ -3,6 +3,7 @@ import { groupBy } from '../../../base/collections/groups.ts'
 import { abridged } from '../../../base/text/plural.ts'
 import type { HostLookups } from '../../../core/hosts/login-file.ts'
 import { type LookupResult, type ProbeAnswer, type ProbedId, subjectOf } from '../../../core/probe/answer.ts'
+import { pluginFaults } from '../../../core/probe/advice.ts'
 import { explainFailure } from '../../../core/probe/causes.ts'
 import { EFFECTS } from '../../../core/probe/verdict.ts'
 import type { HostReport, ReportedFinding } from '../../../core/records/host-report.ts'
@@ -72,9 +73,12 @@ function findingsOf(named: NamedAnswer, { url, folders, hasLostLogin }: Expected
     ]
   if (hasLostLogin && !reloadsLogin(named))
     return [{ state: 'problem', message: 'the running Airflow has a revoked secret ID', hint: 'restart Airflow' }]
-  return results.flatMap(([subject, result]) =>
-    ofLookup(subject, result).map((one) => ({ ...one, subjects: [subject] })),
-  )
+  return [
+    ...results.flatMap(([subject, result]) =>
+      ofLookup(subject, result).map((one) => ({ ...one, subjects: [subject] })),
+    ),
+    ...pluginFaults(answer).map((one) => ({ state: 'problem' as const, ...one })),
+  ]
 }
 
 function ofLookup(subject: string, { source, delivery, failure, asksApiServer }: LookupResult): ReportedFinding[] {

@@ -15,7 +15,8 @@ import { credentialFiles } from '../../../core/runtime/credential-files.ts'
 import { runSystem, startFailureOf, SYSTEM_PATH, trySystem } from '../../../core/systemd/host.ts'
 import { readService, type ServiceProperties } from '../../../core/systemd/service-properties.ts'
 import { airflowProcesses } from '../processes.ts'
-import type { Account } from './account.ts'
+import { type Account, requireAccount } from './account.ts'
+import type { Delivery } from './delivery.ts'
 
 /** How a service starts its program. */
 export interface Launch {
@@ -44,6 +45,14 @@ export async function servicesOf({ name, uid }: Account): Promise<AirflowService
       return { ...service, unit, properties: [`User=${name}`, ...service.properties] }
     }),
   )
+}
+
+/** Returns the services of Airflow's user, and those of the API server's. @throws {CommandError} */
+export async function joinedServices({ uid, server }: Delivery): Promise<AirflowService[]> {
+  const services = []
+  for (const one of [uid, server?.uid ?? []].flat())
+    services.push(...(await servicesOf(await requireAccount(String(one)))))
+  return services
 }
 
 /** Returns the arguments for `systemd-run`. */

@@ -15,7 +15,7 @@ import { requireAccount } from './account.ts'
 import { type CheckTarget, passPython, serviceWorkload, userTarget } from './check.ts'
 import type { Delivery } from './delivery.ts'
 import { layoutOf } from './layout.ts'
-import { environmentOf, pythonOf, servicesOf } from './services.ts'
+import { environmentOf, joinedServices, pythonOf } from './services.ts'
 
 export interface HostWorkloads extends FoundWorkloads {
   /** When the oldest running part of Airflow started, in Unix ms. */
@@ -29,11 +29,13 @@ export function findHostWorkloads(login: HostLogin, delivery: Delivery, signal: 
   return delivery.compose === undefined ? findServices(delivery) : findContainers(login, signal)
 }
 
-async function findServices({ uid, launch }: Delivery): Promise<HostWorkloads> {
+async function findServices(delivery: Delivery): Promise<HostWorkloads> {
+  const { uid, launch, server } = delivery
   const { since = Infinity, python: given, file = '' } = launch ?? {}
   const account = await requireAccount(String(uid))
-  const services = await servicesOf(account)
-  const isOwn = (pid: number): boolean => readProcFile(pid, 'status').includes(`\nUid:\t${uid}\t`)
+  const services = await joinedServices(delivery)
+  const isOwn = (pid: number): boolean =>
+    [uid, server?.uid].some((one) => readProcFile(pid, 'status').includes(`\nUid:\t${one}\t`))
   const startedAt = Math.min(...airflowProcesses().flatMap((one) => (isOwn(one.pid) ? one.startedAt : [])))
   // A new process would say nothing about the running ones.
   if (startedAt < since)
