@@ -93,7 +93,7 @@ function adviceFor(
     })
   const unsaved = writerProblem({ hub, target }, answer)
   if (unsaved !== undefined) found.push({ code: 'airflow-writer', state: 'problem', workload, ...unsaved })
-  const pages = wantsPlenumBackend(hub.airflow) ? pageAdvice({ hub, target }, answer) : undefined
+  const pages = pageAdvice({ hub, target }, answer)
   if (pages !== undefined) found.push({ code: 'airflow-pages', workload, ...pages })
   const unguarded = guardFinding(hub, answer)
   if (unguarded !== undefined) found.push({ code: 'airflow-backend', workload, ...unguarded })
@@ -144,6 +144,7 @@ function pageAdvice(
       return { state: 'problem', ...viewerFault() }
     case 'files':
     case 'no-role':
+      if (!wantsPlenumBackend(hub.airflow)) return undefined
       // The wheel may be all that Airflow has of Plenum.
       return writer.pages === 'files' && hasPage(hub, target) && hub.airflow.backend === 'plenum'
         ? onlyRows('warning', "because it lacks this release's plugin", usualHint('deliverWriter'))

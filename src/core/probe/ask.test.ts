@@ -126,8 +126,7 @@ it.each<[string, string, Script, LookupOutcome?]>([
 })
 
 it('accepts equal rows where Airflow writes, and fails if a save would not reach Vault', async () => {
-  const hub = { ...together.hub, airflow: { ...together.hub.airflow, backend: 'plenum' } }
-  const writing = { hub, target: { ...together.target, airflowWrites: true } }
+  const writing = { ...together, target: { ...together.target, airflowWrites: true } }
   const server = (writer: object, more = {}) =>
     workload('api-server', { result: { fallback: 'database' }, airflow: { writer, ...more } })
   const check = (one: Workload, external = true) => ask([one], RESOLVED, writing, { external })
