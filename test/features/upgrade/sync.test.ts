@@ -20,28 +20,32 @@ async function run(place: Sample, line: string, status = 0): Promise<string> {
   return stdout + stderr
 }
 
-const api = ({ ports }: Sample, path: string, { token = '', body = undefined }) =>
-  fetch(`http://127.0.0.1:${ports.dev}/v1/${path}`, {
-    method: body === undefined ? 'GET' : 'POST',
-    headers: { 'X-Vault-Token': token },
-    body: JSON.stringify(body),
+function inVault(place: Sample, work) {
+  const hub = openHub({ hub: place.hub, environment: 'dev', processEnv: foldersOf(place) }, silent, 'unchecked')
+  return withVault({ hub, observer: silent, signal: new AbortController().signal, work })
+}
+
+const api = (place: Sample, path: string, { token = '', body = undefined }) =>
+  inVault(place, async ({ address }) => {
+    const answer = await fetch(`${address}/v1/${path}`, {
+      headers: { 'X-Vault-Token': token },
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+    })
+    return { status: answer.status, ...(await answer.json()) }
   })
 
 it('ends the secret ID and the access of a running sync, and deletes its stored login', async () => {
   const place = await unpackRelease('0.4.0')
-  await run(place, 'up --detach --yes')
   const folder = join(place.hub, '.plenum/credentials/dev/sync')
   const [role_id, secret_id] = ['role_id', 'secret_id'].map((name) => readFileSync(join(folder, name), 'utf8'))
   const logIn = () => api(place, 'auth/approle/login', { body: { role_id, secret_id } })
-  const answer = await (await logIn()).json()
-  expect(answer.errors).toBeUndefined()
-  const token = answer.auth.client_token
+  const token = (await logIn()).auth.client_token
   const read = async () => (await api(place, 'secret/data/airflow/connections/cranes_db', { token })).status
   expect(await run(place, 'upgrade --dry-run')).toContain('delete role and policy plenum-harbour-sync')
   expect([await read(), existsSync(folder)]).toEqual([200, true])
 
   expect(await run(place, 'upgrade --yes')).toContain('If you ran `plenum sync`')
-  expect([await read(), (await logIn()).ok, existsSync(folder)]).toEqual([403, false, false])
+  expect([await read(), (await logIn()).status, existsSync(folder)]).toEqual([403, 400, false])
   expect(await run(place, 'upgrade')).toContain('already up to date')
 })
 
@@ -60,7 +64,6 @@ it("names `plenum upgrade` for sync's keys, which deletes them in every environm
 
 it('keeps the entries that sync copied, and lets the usual commands change them', async () => {
   const place = await unpackRelease('0.4.0')
-  const hub = openHub({ hub: place.hub, environment: 'dev', processEnv: foldersOf(place) }, silent, 'unchecked')
   const seed = async (_, client) => {
     for (const id of ['edited', 'deleted', 'removed', 'renamed'])
       await saveRow(client, { hub: 'harbour', project: 'cranes' }, `airflow/variables/${id}`, { value: 'made-up-1' })
@@ -68,7 +71,7 @@ it('keeps the entries that sync copied, and lets the usual commands change them'
     const gone = { 'sync-digest': 'gone', 'sync-claim-1-gone': 'gone', 'sync-held': '1' }
     await patchCustomMetadata(client, 'secret', 'airflow/variables/deleted', gone)
   }
-  await withVault({ hub, observer: silent, signal: new AbortController().signal, work: seed })
+  await inVault(place, seed)
   await run(place, 'upgrade --yes')
   await run(place, 'up --detach --yes')
   const value = async (id: string) => (await plenum(place, ['show', id, '--reveal'])).stdout.trim()
