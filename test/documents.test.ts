@@ -160,12 +160,12 @@ describe('the error code catalogue', () => {
       switch (code) { case 'store-compared': }
       import { x } from './store-file.ts'
       const name = 'other-name'
-      const kind = 'vault-wins'
+      const kind = 'verify-ca'
       const event = { kind: 'store-event' }
       const tellers = { 'store-event': ({ path }) => path }
       const word = 'store'
     `
-    const found = codesOfFamilies(passed, new Set(['store', 'vault']))
+    const found = codesOfFamilies(passed, new Set(['store', 'verify']))
     expect(sorted(found)).toEqual(['store-bad-line', 'store-duplicate', 'store-new', 'store-old'])
     for (const family of ['import', 'hub', 'vault', 'finish', 'apply', 'store']) expect([...families]).toContain(family)
   })

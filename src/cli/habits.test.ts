@@ -52,8 +52,8 @@ it('has --dry-run on every command that changes something', () => {
 })
 
 it('rejects --dry-run on a subcommand that would ignore it', async () => {
-  const parsed = (await newProgram()).parseAsync(['people', 'list', '--dry-run'], { from: 'user' })
-  await expect(parsed).rejects.toThrow('`plenum people list` does not support --dry-run')
+  const parsed = (await newProgram()).parseAsync(['import', 'undo', 'list', '--dry-run'], { from: 'user' })
+  await expect(parsed).rejects.toThrow('`plenum import undo list` does not support --dry-run')
 })
 
 it('uses only --overwrite as the flag for overwriting', () => {

@@ -2,7 +2,6 @@
  * The types of a hub as returned by `loadHub`, with defaults applied and absolute paths. `WrittenHub` (`written.ts`)
  * describes the hub as users write it in plenum.yaml, and is not used after loading.
  */
-import type { RemovedKey } from './removed-keys.ts'
 import type { BackendChoice } from '../airflow/settings.ts'
 import type { AgentRule } from './schema/agent-schema.ts'
 import type { MaintenanceSettings } from './schema/maintenance-schema.ts'
@@ -415,4 +414,11 @@ export interface RotationRule {
   readonly admin: string | undefined
   readonly users: readonly string[]
   readonly command: readonly string[]
+}
+
+/** A key of plenum.yaml that only earlier releases accepted. */
+export interface RemovedKey {
+  readonly keys: readonly string[]
+  /** What stays at the key, if only an item of its list was removed. */
+  readonly rest?: Json | undefined
 }

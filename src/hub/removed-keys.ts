@@ -1,12 +1,7 @@
 /** The keys of plenum.yaml that earlier releases accepted. A hub loads without them, and `plenum upgrade` deletes them. Pure. */
 import type { Json } from '../base/sensitive/index.ts'
+import type { RemovedKey } from './hub.ts'
 import { isMapping, valueAt } from './value.ts'
-
-export interface RemovedKey {
-  readonly keys: readonly string[]
-  /** What stays at the key, if only an item of its list was removed. */
-  readonly rest?: Json | undefined
-}
 
 export function removedKeysIn(plain: Json | undefined): RemovedKey[] {
   const environments = valueAt(plain, ['environments'])

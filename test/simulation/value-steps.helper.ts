@@ -243,6 +243,12 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
     },
   },
 
+  'set a saved row': {
+    weight: 4,
+    writes: 3,
+    plan: (context) => [set(context, context.entry(['crm']), 'prod', context.newSecret('crm'))],
+  },
+
   promote: {
     weight: 5,
     writes: 4,

@@ -7,7 +7,9 @@ const EMPTY = ['# Errors\n', 'Introduction.\n', ...GROUPS.map(({ title }) => `##
 describe('the tables of docs/reference/errors.md', () => {
   it("are placed under their group's heading", () => {
     const page = withTables(EMPTY)
-    expect(page).toContain('\n## Import\n\n| code | what happened | what to do |\n|---|---|---|\n| `import-')
+    expect(page).toContain(
+      '\n## Importing: all sources\n\n| code | what happened | what to do |\n|---|---|---|\n| `import-',
+    )
     expect(page).toContain(
       '| code | status | what happened | what to do |\n|---|---|---|---|\n| `invalid-request` | 400 | ',
     )

@@ -212,7 +212,7 @@ it('revokes even if no destination responds, and logs the revocation with the ne
   expect((await readStoredLog(folderDestination(how.place), OWNER)).events).toHaveLength(2)
 
   silentServer.close().closeAllConnections()
-  const retired = await run(`credentials retire ci airflow --machine ${hostname()} --yes`)
+  const retired = await run(`credentials retire ci project-trading --machine ${hostname()} --yes`)
   expect([
     retired.match(/permanently revoke secret ID/g)?.length,
     retired.match(/revocation-unlogged/g)?.length,

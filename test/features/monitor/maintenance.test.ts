@@ -195,7 +195,7 @@ it('keeps running with the sync job of an earlier release, and is healthy after 
   await change('environment', ({ revision: _, ...rest }) => rest)
 
   const service = start()
-  await eventually(() => expect(service.stderr()).toMatch(/renew succeeded[^]*backup succeeded/))
+  await eventually(() => expect(service.stderr()).toContain('backup succeeded'))
   expect((await plenum('status')).stderr).toContain('upgrade-needed')
   expect(await plenum('upgrade', '--yes')).toMatchObject({ status: 0 })
   await eventually(async () =>

@@ -50,7 +50,9 @@ it('changes nothing in a drill, without confirmation, or when it rejects the req
   expect(await revoking('trading', { isDrill: true })).toMatchObject({ outcome: 'drill', secretIds: 3, notEnded: [] })
   expect(await revoking('trading', { approve: async () => false })).toBeUndefined()
   await expect(revoking('operator')).rejects.toMatchObject({ code: 'revocation-of-self' })
-  await expect(revoking('airflow', {}, await hub.tokenOf('ci'))).rejects.toMatchObject({ code: 'revocation-denied' })
+  await expect(revoking('operator', {}, await hub.tokenOf('ci'))).rejects.toMatchObject({
+    code: 'revocation-denied',
+  })
   await expect(revoking('tradin')).rejects.toMatchObject({ code: 'revocation-unknown' })
   await expect(revoking('trading', { since: Date.now() + 86_400_000 })).rejects.toThrow('future')
   await expect(lifting('trading')).rejects.toMatchObject({ code: 'revocation-unknown' })

@@ -39,8 +39,11 @@ async function forward(request: IncomingMessage, response: ServerResponse): Prom
 beforeAll(async () => {
   await once(proxy.listen(0, '127.0.0.1'), 'listening')
   const address = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`
-  hub = new TeamsHub().declare({ projects: 'trading: { variables: { symbols: AAPL } }', vault: { address } })
-  for (const line of ['up --yes', 'credentials renew ci project-trading'])
+  hub = new TeamsHub().declare({
+    projects: 'trading: { variables: { symbols: AAPL } }\nyard: {}',
+    vault: { address },
+  })
+  for (const line of ['up --yes', 'credentials renew ci project-yard'])
     expect(await plenum(line)).toMatchObject({ status: 0 })
 })
 afterAll(() => proxy.close().closeAllConnections())
@@ -62,10 +65,10 @@ it('tells a login that may not look up tokens, and does not claim to have revoke
   const policy = 'path "auth/token/lookup-accessor" { capabilities = ["deny"] }'
   await hub.target.request('POST', 'sys/policies/acl/blind', { body: { policy } })
   const blind = await tokenOf(hub, `plenum-${hub.name}-operator`, 'blind')
-  const token = await hub.tokenOf('project-trading')
+  const token = await hub.tokenOf('project-yard')
   for (const line of [
-    `credentials retire project-trading --machine ${hostname()} --yes`,
-    'revoke role:project-trading --yes',
+    `credentials retire project-yard --machine ${hostname()} --yes`,
+    'revoke role:project-yard --yes',
   ]) {
     const { status, stderr } = await plenum(line, blind)
     expect([status, stderr]).toEqual([1, expect.stringContaining('this token is not allowed to revoke')])
