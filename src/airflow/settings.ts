@@ -98,8 +98,6 @@ export interface SettingsOptions extends BackendOptions {
   readonly backend?: BackendChoice | undefined
   /** The folder with a copy of Plenum's Python package, as seen by Airflow's processes. */
   readonly packageFolder?: string | undefined
-  /** Whether the login may read only some entries. Plenum's backend then lets a denied lookup go on. */
-  readonly expectsDenials?: boolean | undefined
   /** The entries that Plenum's backend also finds under another spelling. */
   readonly caseInsensitive?: readonly { readonly kind: string; readonly id: string }[] | undefined
 }
@@ -178,7 +176,6 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
       ...backend.map((one) => ({ section: 'secrets', ...one })),
       ...(hasWorkers ? backend.map(({ key, value }) => ({ section: 'workers', key: `secrets_${key}`, value })) : []),
       ...optionSettings(options),
-      ...(isGuarded && options.expectsDenials ? [{ section: 'plenum', key: 'on_denied', value: 'continue' }] : []),
       ...(spellings === undefined ? [] : [{ section: 'plenum', key: 'case_insensitive', value: spellings }]),
     ],
     ...(options.packageFolder === undefined ? {} : { pythonPath: options.packageFolder }),

@@ -1,5 +1,7 @@
 /** Airflow 3's API server answers a task's lookups that Vault does not have, so it too must get an answer or fail. */
+import { once } from 'node:events'
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { delimiter, dirname, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { environmentOf, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
@@ -23,15 +25,13 @@ it('fails only the tasks that need an API server that is cut off from Vault', { 
   await database?.makeHome(home, 'outage')
   cpSync(join(import.meta.dirname, 'guarded_dag.py'), join(home, 'dags/guarded.py'))
   const { _AIRFLOW_PROCESS_CONTEXT: _, ...base } = environmentOf(home)
-  const env: Record<string, string> = {
-    ...base,
-    ...hub.settings,
+  const shared: Record<string, string> = {
     PATH: [dirname(pythonOf(line)), process.env['PATH']].join(delimiter),
-    AIRFLOW__PLENUM__RETRY_SECONDS: '1',
     AIRFLOW__CORE__EXECUTOR: 'LocalExecutor',
     AIRFLOW__CORE__PARALLELISM: '2',
     AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200',
   }
+  const env = { ...base, ...hub.settings, ...shared }
   const setUp = inTurn(MIGRATE, ['variables', 'set', 'only_in_database', 'row'], ['dags', 'reserialize'])
   const { status, out, errors } = await run(pythonOf(line), setUp, { cwd: home, env: base })
   expect(status, out + errors).toBe(0)
@@ -42,8 +42,12 @@ it('fails only the tasks that need an API server that is cut off from Vault', { 
     env: { ...env, AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: `cat ${copy}` },
   })
   onTestFinished(() => server.stop())
-  env['AIRFLOW__CORE__EXECUTION_API_SERVER_URL'] = `${server.address}/execution/`
-  const scheduler = startChild(pythonOf(line), ['-m', 'airflow', 'scheduler', '--skip-serve-logs'], { cwd: home, env })
+  const startScheduler = (own) =>
+    startChild(pythonOf(line), ['-m', 'airflow', 'scheduler', '--skip-serve-logs'], {
+      cwd: home,
+      env: { ...own, AIRFLOW__CORE__EXECUTION_API_SERVER_URL: `${server.address}/execution/` },
+    })
+  let scheduler = startScheduler(env)
   onTestFinished(async () => void (await scheduler.stop()))
 
   const read = (path: string) => (existsSync(join(home, path)) ? readFileSync(join(home, path), 'utf8') : '')
@@ -57,6 +61,19 @@ it('fails only the tasks that need an API server that is cut off from Vault', { 
 
   expect(await outcomes('up')).toEqual(RIGHT)
   await expect.poll(() => logOf('up', 'variable'), PATIENT).toContain('FEED_TOKEN is not set')
-  writeFileSync(copy, JSON.stringify({ ...JSON.parse(read('kwargs.json')), secret_id: 'unknown' }))
+  const working = JSON.parse(read('kwargs.json'))
+  writeFileSync(copy, JSON.stringify({ ...working, secret_id: 'unknown' }))
   expect(await outcomes('server_cut_off')).toEqual({ ...RIGHT, row: 'failed' })
+
+  // As with the Edge executor, these workers have no backend. They wait for the API server as long as Airflow's default.
+  await scheduler.stop()
+  const { data: signing } = (await hub.api('secret/data/projects/shop/signing')).data
+  scheduler = startScheduler({ ...base, ...shared, AIRFLOW__API_AUTH__JWT_SECRET: signing.value })
+  writeFileSync(copy, JSON.stringify(working))
+  expect(await outcomes('edge')).toEqual(RIGHT)
+  const silent = createServer((socket) => socket.resume()).listen(0, '127.0.0.1')
+  await once(silent, 'listening')
+  onTestFinished(() => void silent.close())
+  writeFileSync(copy, JSON.stringify({ ...working, url: `http://127.0.0.1:${silent.address().port}` }))
+  expect(await outcomes('edge_hanging')).toEqual({ variable: 'failed', row: 'failed' })
 })

@@ -125,8 +125,6 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     await hub.api(`${VARIABLES}/spare`, { data: { value: 'right' } })
     await hub.plenum('revoke', 'spare', '--yes')
     expect(await worker.ask('Variable.get("SPARE")')).toEqual(failure('denied the read of airflow/variables/spare'))
-    const goOn = 'os.environ.update(AIRFLOW__PLENUM__ON_DENIED="continue")'
-    expect(await worker.ask(`in_tasks('${goOn} or Variable.get("SPARE")')`)).toEqual(['next source'])
   })
 
   it('does not replace a revoked exact entry with a marked one', async () => {

@@ -1,6 +1,6 @@
 /** Plenum's backend in one long-running Airflow process. The contract in test/health has the schedulers. */
 import { once } from 'node:events'
-import { appendFileSync, cpSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
 import { join } from 'node:path'
@@ -10,6 +10,7 @@ import { BACKEND } from '../../src/airflow/settings.ts'
 import { freePort } from '../ports.helper.ts'
 import { AIRFLOW_LINES, environmentOf, pythonOf, run } from './airflow.helper.ts'
 import { startEvaluator } from './evaluate.helper.ts'
+import { hubFolder } from './hub.helper.ts'
 import { type SealableHub, startSealableHub } from './sealable.helper.ts'
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 })
@@ -287,12 +288,39 @@ sys.exit(subprocess.call([sys.executable, sys.argv[2]]))`
     expect(rest).toEqual([...hidden.map(() => '***'), ...shown])
   })
 
-  it('logs in again after a 403, and then fails unless denials are expected', async () => {
+  it("goes on after a denial under a person's own login, unless the hub declares the ID", async () => {
+    const denied = ['spare', 'absent'].map(
+      (id) => `path "secret/data/airflow/variables/${id}" { capabilities = ["deny"] }`,
+    )
+    await hub.api('sys/policies/acl/person', { policy: denied.join('\n') })
+    const { auth } = await hub.api('auth/token/create', { policies: ['plenum-quay-operator', 'person'] })
+    const clone = hubFolder(mkdtempSync(join(hub.folder, 'clone-')))
+    cpSync(join(hub.folder, 'plenum.yaml'), join(clone.folder, 'plenum.yaml'))
+    writeFileSync(join(clone.folder, 'asked'), 'Variable.get("spare")\nVariable.get("absent")\n')
+    const { status, out, errors } = await clone.plenum(
+      [
+        'run',
+        '--trust',
+        '--',
+        'sh',
+        '-c',
+        '"$0" "$1" <asked',
+        pythonOf(line),
+        join(import.meta.dirname, 'evaluate.py'),
+      ],
+      { ...env, PYTHONPATH: '', HOME: clone.folder, VAULT_ADDR: hub.address, VAULT_TOKEN: auth.client_token },
+    )
+    expect(status, out + errors).toBe(0)
+    const answers = out.match(/(?<=^answer ).*/gm).map((one) => JSON.parse(one))
+    expect(answers).toEqual([failure('denied the read of airflow/variables/spare'), 'next source'])
+  })
+
+  it('logs in again after a 403, and then fails, also with the setting of earlier releases', async () => {
     await hub.plenum('revoke', 'spare', '--yes')
     const [error, sent] = await worker.ask(`outcome('Variable.get("spare", "default")'), sent`)
     expect(error).toEqual(failure('denied the read of airflow/variables/spare'))
     expect(sent.filter((path: string) => path.endsWith('/login'))).toHaveLength(1)
-    expect(await withSetting('ON_DENIED', 'continue', 'Variable.get("spare")')).toBe('next source')
+    expect(await withSetting('ON_DENIED', 'continue', 'Variable.get("spare")')).toEqual(failure('denied'))
   })
 
   it("gives a failure's handler no connection from the environment after a denial", async () => {

@@ -329,7 +329,6 @@ export function settingsOptions(
     isLocal: hub.target.kind === 'remote' ? undefined : true,
     backend: airflow.backend,
     packageFolder: hasFolder && needsPackage(hub, role) ? folder : undefined,
-    expectsDenials: role.purpose.kind !== 'airflow',
     caseInsensitive: caseInsensitiveFor(hub, role),
     ...(role.login === undefined
       ? {}

@@ -245,9 +245,12 @@ async function asUser(
     })
   }
   const identity = await refresh()
+  // A person may read only some entries, so `plenum_airflow/own_login.py` must know which denials matter.
+  const declared = hub.hub.entries.map(({ kind, id }) => `${kind}:${id}`)
+  writePrivateFile(join(folder, 'declared.json'), JSON.stringify(declared))
   // Omit `airflow.options`, such as the Fernet key. They are for the deployed Airflow, and a user's local Airflow has
   // its own database and keys.
-  const personal = { ...local, platform: undefined, options: [], configPath: undefined, expectsDenials: true }
+  const personal = { ...local, platform: undefined, options: [], configPath: undefined }
   return { settings: settingsWith(tokenKwargsText(personal, tokenFile), personal), own: { identity, refresh } }
 }
 

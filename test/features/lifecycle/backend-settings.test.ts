@@ -87,13 +87,6 @@ projects:`
     })
 })
 
-it('lets a denied lookup go on only with team isolation', async () => {
-  expect(await newHub('backend: plenum').config('env')).not.toContain('ON_DENIED')
-  expect(await newHub('backend: plenum', 'teams: apart').config('env', '--project', 'shop')).toContain(
-    'ON_DENIED=continue',
-  )
-})
-
 it('reports a missing package once', async () => {
   const hub = newHub('backend: provider')
   await hub.up()

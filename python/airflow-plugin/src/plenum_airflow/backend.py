@@ -14,11 +14,14 @@ from typing import Any, Callable
 from airflow.providers.hashicorp.secrets.vault import VaultBackend as ProviderBackend
 from airflow.secrets.environment_variables import EnvironmentVariablesBackend
 
+from . import row_events  # noqa: F401 - it listens to SQLAlchemy's events.
 from .alerts import is_handling_failure
 from .client import Client, Denied
 from .config import IS_IN_POD, POD_ZIP, KwargsFile, is_health_check, setting
 from .dag_processor import wait_at_start
 from .guard import failure
+from .hidden_writes import check_task_write
+from .own_login import is_undeclared
 from .retry import Unavailable, with_retries
 from .spellings import other_spelling
 from .stamp import leave_stamp
@@ -40,32 +43,39 @@ def _guarded(kind: str) -> Callable[..., Any]:
     @functools.wraps(getattr(ProviderBackend, "get_" + kind))
     def look_up(self: VaultBackend, *args: Any, **kwargs: Any) -> Any:
         name = args[0] if args else kwargs.get("conn_id", kwargs.get("key"))
-        read = getattr(ProviderBackend, "get_" + kind)
+        rest = {key: value for key, value in kwargs.items() if key not in ("conn_id", "key")}
+
+        def read(spelling: Any) -> Any:
+            try:
+                return getattr(ProviderBackend, "get_" + kind)(self, spelling, *args[1:], **rest)
+            except Denied:
+                if is_undeclared(kind, spelling):
+                    return None
+                raise
 
         def attempt() -> Any:
             self._reload()
-            found = read(self, *args, **kwargs)
+            found = read(name)
             other = other_spelling(kind, name) if found is None else None
             if other is None:
                 return found
-            rest = {key: value for key, value in kwargs.items() if key not in ("conn_id", "key")}
-            found = read(self, other, *args[1:], **rest)
+            found = read(other)
             if found is not None and kind == "connection":
                 found.conn_id = name
             return found
 
         try:
-            return with_retries(attempt)
-        except Exception as error:
-            if isinstance(error, Denied) and setting("plenum", "on_denied") == "continue":
-                raise
-            # The text of any other error may quote the value.
+            found = with_retries(attempt)
+        except Exception as error:  # noqa: BLE001 - the text of any other error may quote the value.
             is_ours = isinstance(error, (Denied, Unavailable))
             why = error if is_ours else f"reading its entry in Vault raised {type(error).__name__}"
             text = f"cannot look up the {kind} {name!r}: {why}"
             if kind == "connection" and isinstance(error, Unavailable) and is_handling_failure():
                 return self._alert_connection(text, name, *args, **kwargs)
             raise failure(f"{text}. Run `plenum verify`") from None
+        if kind == "variable" and found is not None:
+            check_task_write(name, found)
+        return found
 
     return look_up
 

@@ -18,12 +18,9 @@ from hvac import exceptions
 
 from . import lockout
 from .hang_up import HUNG_UP, is_hang_up
-from .retry import PasswordRejected, Unavailable
+from .retry import PasswordRejected, Unavailable, timeout
 
 T = TypeVar("T")
-
-# Seconds to connect and to read. hvac's 30 would use up the time that Airflow allows for parsing a DAG.
-TIMEOUT = (5, 15)
 
 # Airflow 3 builds many backends in one process. A forked process must not use its parent's connection.
 _logins: dict[str, Any] = {}
@@ -84,7 +81,7 @@ class Client:
         # The provider's own session would multiply the timeout by its retries.
         session = requests.Session()
         session.verify = self.kwargs.get("verify", True)
-        return {"timeout": TIMEOUT, "session": session, **self.kwargs}
+        return {"timeout": timeout(), "session": session, **self.kwargs}
 
     def _log_in(self) -> Any:
         _logins.pop(self._key, None)
@@ -106,8 +103,10 @@ class Client:
         mount, path = (self.mount_point, secret_path) if self.mount_point else secret_path.split("/", 1)
         is_versioned = self.kv_engine_version != 1
         url = quote(f"/v1/{mount}/data/{path}" if is_versioned else f"/v1/{mount}/{path}")
+        # The login is shared by callers that wait for different times.
+        options = {"params": {"version": version} if version else {}, "timeout": self.kwargs.get("timeout", timeout())}
         try:
-            data = vault.adapter.get(url, params={"version": version} if version else {})["data"]
+            data = vault.adapter.get(url, **options)["data"]
             return data["data"] if is_versioned else data
         except exceptions.InvalidPath as error:
             if is_absent(error):

@@ -8,14 +8,20 @@ error. `plenum verify` tests whether this works with the installed Airflow.
 from __future__ import annotations
 
 import sys
-import traceback
 from typing import Any
 
-# The functions that try one backend after another. `Variable.set` only looks for a conflict, so it may go on.
+from .callers import is_answering_task
+
+# The functions that try one backend after another.
 LOOPS = {
     "airflow.models.connection": ("get_connection_from_secrets",),
     "airflow.models.variable": ("get_variable_from_secrets",),
-    "airflow.sdk.execution_time.context": ("_get_connection", "_async_get_connection", "_get_variable"),
+    "airflow.sdk.execution_time.context": (
+        "_get_connection",
+        "_async_get_connection",
+        "_get_variable",
+        "_set_variable",
+    ),
 }
 
 
@@ -23,6 +29,10 @@ class VaultLookupError(Exception):
     def __reduce__(self) -> tuple[Any, ...]:
         # Executors pickle errors, and the subclass that `failure` makes cannot be imported.
         return VaultLookupError, self.args
+
+
+class VaultWriteError(VaultLookupError):
+    pass
 
 
 def failure(text: str, for_alert: bool = False) -> Exception:
@@ -37,12 +47,12 @@ def failure(text: str, for_alert: bool = False) -> Exception:
     passing = getattr(sys.modules.get("airflow.sdk.exceptions"), "AirflowSecretsBackendAccessDenied", None)
     if passing is None:
         # These versions tell a task "not found" for any error. It has asked Vault itself, so the database is next.
-        if _is_answering_task():
+        if is_answering_task():
             return RuntimeError(text)
         _wrap_logs()
     else:
         bases += (passing,)
-    if _is_answering_task():
+    if is_answering_task():
         from fastapi import HTTPException
 
         # A task takes any other status for "not found".
@@ -52,9 +62,10 @@ def failure(text: str, for_alert: bool = False) -> Exception:
     return error
 
 
-def _is_answering_task() -> bool:
-    modules = (frame.f_globals.get("__name__", "") for frame, _ in traceback.walk_stack(sys._getframe()))
-    return any(name.startswith("airflow.api_fastapi.execution_api.routes.") for name in modules)
+def refusal(text: str) -> Exception:
+    """Returns the error for a write. `Variable.set` lets no class of error through, in any version."""
+    _wrap_logs()
+    return VaultWriteError(text)
 
 
 def _wrap_logs() -> None:

@@ -8,6 +8,7 @@ import time
 from typing import Any, Callable, TypeVar
 
 from .alerts import is_handling_failure
+from .callers import is_answering_task
 from .config import setting
 
 T = TypeVar("T")
@@ -16,6 +17,8 @@ T = TypeVar("T")
 DEFAULT_SECONDS = 15
 # Airflow 3 kills a task's process 20 seconds after the task has ended, and all of its alerts must be out by then.
 HANDLER_SECONDS, OVERTIME_SECONDS = 5, 20
+# Seconds to connect and to read. hvac's 30 would use up the time that Airflow allows for parsing a DAG.
+TIMEOUT = (5, 15)
 
 # The first and the latest failure of the current outage, and its cause. A process waits once, not for each lookup, so
 # that a scheduler or a triggerer keeps its heartbeat.
@@ -54,9 +57,20 @@ def with_retries(read: Callable[[], T]) -> T:
         pause = min(2 * pause, 2)
 
 
-def _limit(error: Unavailable) -> int:
+def timeout() -> tuple[float, float]:
+    """The limits of one request."""
+    limit = 0.6 * _patience()
+    return min(TIMEOUT[0], limit), min(TIMEOUT[1], limit)
+
+
+def _patience() -> float:
+    """How long the caller waits. A worker that gets no response from the API server takes that for "not found"."""
+    return float(setting("workers", "execution_api_timeout") or 5) if is_answering_task() else math.inf
+
+
+def _limit(error: Unavailable) -> float:
     text = "0" if os.environ.get("PLENUM_NO_WAIT") == "1" else setting("plenum", "retry_seconds").strip()
     if text and not text.isdecimal():
         raise Unavailable(f"{error} (not retried: [plenum] retry_seconds must be a whole number)") from None
-    seconds = int(text or DEFAULT_SECONDS)
+    seconds = min(int(text or DEFAULT_SECONDS), 0.2 * _patience())
     return min(seconds, HANDLER_SECONDS) if is_handling_failure() else seconds

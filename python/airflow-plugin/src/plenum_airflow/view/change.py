@@ -14,10 +14,10 @@ from airflow.models.variable import Variable
 from cryptography.fernet import InvalidToken
 from sqlalchemy.exc import IntegrityError
 
+from ..row_events import decrypted
 from ..spellings import other_spelling
 from ..writer.decide import Change, Entry, Refusal, is_recorded
 from ..writer.fields import FIELDS, Data, changed_fields, data_of, is_equal
-from ..writer.rows import decrypted
 from ..writer.save import Save, Step
 from . import decide, read_only
 from .call import VARIABLES, Call, is_in_vault

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Callable, Iterator
 
+from ..advice import with_environment
 from ..client import Denied
-from ..config import plugin_settings
 from ..retry import Unavailable
 from .decide import Refusal
 
@@ -22,7 +21,6 @@ class Request:
     typed_password: str | None = field(default=None, repr=False)
     hidden_keys: tuple[str, ...] = ()
     """The keys of `extra` whose values the form did not show."""
-    is_from_task: bool = False
 
     @contextmanager
     def refusing(self, outcome: str) -> Iterator[None]:
@@ -33,9 +31,7 @@ class Request:
             except (Denied, Unavailable) as error:
                 raise Refusal(f"{error}. Run `plenum status`.", 503) from None
         except Refusal as refusal:
-            command = plugin_settings().get("command", "plenum {}")
-            reason = re.sub(r"(?<=`)plenum ([^`]*)", lambda found: command.format(found[1]), str(refusal))
-            raise self.refuse(f"{outcome}. {reason}", refusal.status) from None
+            raise self.refuse(f"{outcome}. {with_environment(str(refusal))}", refusal.status) from None
 
 
 current_request: ContextVar[Request | None] = ContextVar("plenum_request", default=None)

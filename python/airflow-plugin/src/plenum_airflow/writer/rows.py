@@ -7,15 +7,15 @@ Airflow has no listener for connections, so this uses SQLAlchemy's events. Outsi
 from __future__ import annotations
 
 import json
-from typing import Any, Mapping
+from typing import Any
 
 from airflow.models.connection import Connection
-from airflow.models.crypto import get_fernet
 from airflow.models.log import Log
 from sqlalchemy import event
 from sqlalchemy.orm import Session, object_session
 
 from ..config import plugin_settings
+from ..row_events import decrypted
 from .decide import Change, Refusal, require_no_team
 from .fields import data_of, tree_of
 from .request import Request, current_request
@@ -30,14 +30,6 @@ def read_row(connection: Any, row_id: int) -> dict[str, Any] | None:
     table = Connection.__table__
     found = connection.execute(table.select().where(table.c.id == row_id).with_for_update()).mappings().first()
     return None if found is None else decrypted(found)
-
-
-def decrypted(stored: Mapping[str, Any]) -> dict[str, Any]:
-    row = dict(stored)
-    for column, flag in (("password", "is_encrypted"), ("val", "is_encrypted"), ("extra", "is_extra_encrypted")):
-        if row.get(column) and row[flag]:
-            row[column] = get_fernet().decrypt(row[column].encode()).decode()
-    return row
 
 
 def _watched_rows(target: Any) -> dict[int, Any] | None:

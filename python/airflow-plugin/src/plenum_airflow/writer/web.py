@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import json
-import re
 from typing import Any
 
 from ..view.install import install
-from . import rows, variables  # noqa: F401 - they listen to SQLAlchemy's events.
+from . import rows  # noqa: F401 - it listens to SQLAlchemy's events.
 from .request import Request, current_request
 
 # Airflow 3's UI repeats a request that gets a 5xx for most of a minute. For a deletion, it shows the reason only if the
@@ -54,7 +53,7 @@ class Middleware:
                 request.typed_password = _object_of(b"".join(chunks)).get("password")
             return message
 
-        request = Request(refuse, is_from_task=re.findall("/(execution|api/v2)/", scope["path"])[:1] == ["execution"])
+        request = Request(refuse)
         token = current_request.set(request)
         try:
             await self._app(scope, receive_form if is_browser and method == "PATCH" else receive, send)
