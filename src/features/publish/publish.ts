@@ -1,5 +1,5 @@
 /**
- * After an apply, writes an index of each project's entries to Vault. The web UI and Plenum's page in Airflow read
+ * After an apply, writes an index of each project's entries to Vault. The web UI and Airflow's pages read
  * these indexes. Like the hub's catalog, they do not appear in `plenum plan`.
  *
  * Invariant: an index row without a `newest` field always means that the entry has no value in Vault. An entry that the
