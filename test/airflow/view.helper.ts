@@ -3,7 +3,6 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { withoutRecordRules } from '../support/earlier-vault.helper.ts'
 import { testViewInBrowser } from './view-browser.helper.ts'
 import { testViewPermissions } from './view-permissions.helper.ts'
 import { SAVED, startWritingAirflow, type WritingAirflow } from './writing-airflow.helper.ts'
@@ -221,7 +220,8 @@ export function testView(line: '3.3' | '3.4'): void {
     await importRow('ketch')
     await set('ketch', 'host', 'other')
     expect(await patch('ketch', { password: 'canary-leaked-0f4e' })).toEqual(SAVED)
-    expect(await remove('ketch')).toMatch(/^409 .*Not deleted.*plenum remove ketch.*airflow connections delete ketch/)
+    expect([await remove('ketch'), await hasRow('ketch')]).toEqual([SAVED, false])
+    expect(await remove('ketch')).toMatch(/^409 .*Not deleted.*plenum remove ketch/)
     expect(await patch('owned', { host: 'typed' })).toMatch(/^409 .*plenum.yaml/)
     expect(await setVariable('mode', 'typed')).toMatch(/^409 .*plenum.yaml/)
     expect(await send('DELETE', 'variables/mode')).toMatch(/^409 .*plenum remove mode/)
@@ -290,8 +290,8 @@ export function testView(line: '3.3' | '3.4'): void {
     await put('variables/reef', { value: FIRST })
     running.vaultRequests.length = 0
     expect((await get('variables?variable_key_pattern=reef')).variables).toMatchObject([{ key: 'reef', value: '***' }])
-    expect(await setVariable('reef', SECOND)).toMatch(/^409 .*plenum set reef.*airflow_writes: all/)
     expect(running.vaultRequests.filter((one) => one.includes('/data/airflow/variables'))).toEqual([])
+    expect(await setVariable('reef', SECOND)).toMatch(/^409 .*read-only.*plenum set variable:reef/)
     expect((await hub.api(POLICY)).data.policy).not.toContain('/data/airflow/variables')
     expect(await send('POST', 'variables', { key: 'shoal', value: 'plain' })).toEqual(SAVED)
   })
@@ -304,14 +304,12 @@ export function testView(line: '3.3' | '3.4'): void {
     expect(entries).toContainEqual({ kind: 'connection', id: 'raft', project: 'yard' })
   })
 
-  it('keeps the writer for rows while the role may not list entries', async () => {
-    const { policy } = (await hub.api(POLICY)).data
-    await hub.api(POLICY, { policy: withoutRecordRules(policy) })
-    onTestFinished(() => hub.api(POLICY, { policy }))
-    expect(await post('dory', { host: 'dock' })).toEqual(SAVED)
-    expect([await hasRow('dory'), await stored('dory')]).toMatchObject([true, { host: 'dock' }])
-    expect(await listed('connection_id_pattern=dory|owned')).toEqual([1, 'dory'])
-    expect(await send('POST', 'variables', { key: 'mode', value: 'x' })).toMatch(/^409 .*from Vault/)
+  it('shows the reason while the role may not list entries', async () => {
+    const path = POLICY.replace('writer', 'page')
+    const { policy } = (await hub.api(path)).data
+    await hub.api(path, { policy: '# nothing' })
+    onTestFinished(() => hub.api(path, { policy }))
+    expect(await send('GET', 'connections')).toMatch(/^503 .*Not listed.*denied/)
   })
 
   it('reads one page of 1,000 connections with at most 80 requests, and each time afresh', async () => {

@@ -119,8 +119,8 @@ sed -i 's#^ExecStart=.*#ExecStart=/opt/start#' /etc/systemd/system/airflow.servi
   expect(await status()).toContain('missing or overridden in airflow.service')
 })
 
-const API_SERVER = `useradd --create-home --groups root web; rm /etc/default/airflow; touch /etc/default/airflow
-sed -e 's/^User=.*/User=web/' -e 's/airflow scheduler/airflow api-server/' \\
+const API_SERVER = `useradd --create-home web; rm /etc/default/airflow
+sed -e 's/^User=.*/User=web/' -e 's/airflow scheduler/airflow api-server/' -e 's,AIRFLOW_HOME=/home/airflow,AIRFLOW_HOME=/home/web,' \\
   -e '/^User/a Environment=PYTHONUSERBASE=/home/airflow/.local' /etc/systemd/system/airflow.service >/etc/systemd/system/api.service
 chmod o+rx /home/airflow; systemctl daemon-reload`
 

@@ -25,6 +25,8 @@ it("gives a laptop's hub to the pods, and says when the file is outdated", async
   })
   const first = await adopt(...NEW, '--all')
   expect(first.status, first.said).toBe(0)
+  expect(first.said).toContain('To allow edits, set `airflow_writes: all` under environments.prod')
+  expect(read('plenum.yaml')).not.toContain('airflow_writes')
   expect(first.said).not.toMatch(/compose|plenum up|delete it|.{1000}/i)
   expect(read('deploy/up.sh')).toContain('-f "deploy/values.yaml" -f "deploy/values.plenum.yaml" --wait')
   const [own, generated] = [read('deploy/values.yaml'), read('deploy/values.plenum.yaml')]
@@ -32,6 +34,7 @@ it("gives a laptop's hub to the pods, and says when the file is outdated", async
   expect(own).toContain(KEY)
   expect(generated).not.toMatch(/7Hq2xP|\{\{/)
   expect(parse(generated).config.secrets.backend).toBe('airflow.providers.hashicorp.secrets.vault.VaultBackend')
+  expect(JSON.parse(filesIn(generated)['plugin.json']).view.vault.kubernetes_role).toBe('plenum-laptop-airflow-page')
   expect(filesIn(generated)['plenum.pth']).toContain('plenum_airflow.backend.VaultBackend')
   expect(await adopt()).toMatchObject({ status: 0, said: expect.stringContaining('Nothing to change') })
   expect((await plenum(['status'])).said).not.toContain('values.plenum.yaml')
@@ -45,6 +48,15 @@ it("gives a laptop's hub to the pods, and says when the file is outdated", async
   expect(read('deploy/values.yaml')).toBe(own)
   expect(filesIn(read('deploy/values.plenum.yaml'))['env_vars.json']).toContain('CHAT_TOKEN')
   expect((await plenum(['status'])).status).toBe(0)
+})
+
+it("turns on saving in Airflow's UI if the user says so in a terminal", async () => {
+  const { read, asked } = repository('asking', { 'plenum.yaml': laptopHub('asking'), 'values.yaml': withKey() })
+  const answers = { 'Allow edits to prod': 'y', 'Show the diff': 'n', 'Apply these changes': 'y' } as const
+  const { status, said } = await asked(['adopt', ...NEW], answers)
+  expect(status, said).toBe(0)
+  expect(read('plenum.yaml')).toContain('airflow_writes: all')
+  expect(filesIn(read('values.plenum.yaml'))['plugin.json']).toContain('plenum-asking-airflow-writer')
 })
 
 it('stops if the pods would get another value for a listed key, or lose a key file', async () => {
@@ -133,7 +145,7 @@ it("lets only the API server's own account write", async () => {
   })
   expect((await adopt()).status).toBe(0)
   expect(filesIn(read('values.plenum.yaml'))['plugin.json']).toContain(
-    '"kubernetes_role": "plenum-writing-airflow-writer"',
+    '"kubernetes_role":"plenum-writing-airflow-writer"',
   )
   write('values.yaml', `${read('values.yaml')}workers: { serviceAccount: { name: airflow-api-server } }\n`)
   expect(await adopt()).toMatchObject(failed('a service account that only apiServer uses'))

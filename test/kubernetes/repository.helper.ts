@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { certify } from '../support/certificate.helper.ts'
+import { inTerminal } from '../support/in-terminal.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 
 export const HEAD = 'airflowVersion: "3.3.2"\nexecutor: CeleryExecutor\n'
@@ -64,7 +65,9 @@ export function useRepositories() {
       expect(stdout + stderr).not.toContain('7Hq2xP')
       return { status, said: stdout + stderr }
     }
-    return { cwd, read, write, adopt, plenum }
+    const asked = (args: string[], answers: Record<string, 'y' | 'n'>) =>
+      inTerminal([...args, '-e', 'prod'], { cwd, env: { HOME: work, VAULT_TOKEN: token } }, answers)
+    return { cwd, asked, read, write, adopt, plenum }
   }
   return { work, address, token, NEW, repository }
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { startTestServer } from '../../../src/api/testing.ts'
 import { filesBelow, searchFolder, searchFor } from '../../support/canary.helper.ts'
-import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { inTerminal } from '../../support/in-terminal.helper.ts'
+import { foldersOf, newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()
 
@@ -83,8 +84,32 @@ async function production(dotenv = OWN) {
       headers: { 'X-Vault-Token': root },
       body: JSON.stringify({ versions: [version] }),
     })
-  return { host, at, bin, destroy, run: runIn(host), onLaptop: runIn(laptop), request, stored }
+  const asked = (answers: Record<string, 'y' | 'n'>) => {
+    const env = {
+      ...foldersOf(host),
+      PATH: `${bin}:${process.env['PATH']}`,
+      VAULT_ADDR: vault.address,
+      VAULT_TOKEN: root,
+    }
+    return inTerminal(['adopt', '-e', 'prod', '--trust'], { cwd: host.hub, env }, answers)
+  }
+  return { host, asked, at, bin, destroy, run: runIn(host), onLaptop: runIn(laptop), request, stored }
 }
+
+it("asks whether Airflow's UI may edit Vault, or says how to allow that", async () => {
+  const { at, run, asked } = await production()
+  writeFileSync(
+    at('plenum.yaml'),
+    readFileSync(at('plenum.yaml'), 'utf8').replace('compose: true', '$&, backend: plenum'),
+  )
+  const [setting, advice] = [/prod:\s+airflow_writes: all/, 'To allow edits, set `airflow_writes: all`']
+  expect(await run('adopt --yes --overwrite')).toContain(advice)
+  expect(await asked({ 'Allow edits to prod': 'y' })).toEqual({ status: 0, said: expect.stringMatching(setting) })
+  expect(await asked({ 'Allow edits to prod': 'n' })).toEqual({
+    status: 0,
+    said: expect.not.stringContaining('airflow_writes'),
+  })
+})
 
 it('the first `up -e` stops before it links, whatever --yes says, and `adopt -e` keeps the values', async () => {
   const { host, at, run, stored } = await production()

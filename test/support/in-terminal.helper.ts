@@ -1,0 +1,16 @@
+/** Runs `plenum` in a pseudo-terminal, and answers its yes-or-no questions. */
+import { type RunOptions, startPlenum } from './plenum.helper.ts'
+
+const PTY = ['python3', '-c', 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))']
+const WIDE = ['sh', '-c', 'stty cols 200 rows 50; exec "$@"', 'sh']
+
+/** `answers` has a part of each question, in their order, and the key to press. */
+export async function inTerminal(args: readonly string[], options: RunOptions, answers: Record<string, 'y' | 'n'>) {
+  const started = startPlenum(args, { ...options, through: [...PTY, ...WIDE], stdio: 'pipe' })
+  const open = Object.entries(answers)
+  started.child.stdout.on('data', () => {
+    if (open.length > 0 && started.stdout().includes(open[0][0])) started.child.stdin.write(open.shift()[1])
+  })
+  const { status, stdout } = await started.ended
+  return { status, said: stdout }
+}
