@@ -100,6 +100,8 @@ export interface SettingsOptions extends BackendOptions {
   readonly packageFolder?: string | undefined
   /** The entries that Plenum's backend also finds under another spelling. */
   readonly caseInsensitive?: readonly { readonly kind: string; readonly id: string }[] | undefined
+  /** The connections that Plenum's backend keeps in memory. */
+  readonly alertConnections?: readonly string[] | undefined
 }
 
 /** `plenum` uses Plenum's class where there is a `packageFolder`. With `wheel`, the user installs the package. */
@@ -168,15 +170,15 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
       ? { key: 'backend_kwargs_cmd', value: [...kwargsCommand, kwargsFile].map(shellQuote).join(' ') }
       : { key: 'backend_kwargs', value: inOneLine(inline) },
   ]
-  // A copy of the package has this list as a file, which changes without a restart.
-  const spellings = isGuarded && options.backend === 'wheel' ? caseInsensitiveList(options) : undefined
+  // A copy of the package has these lists as files, which change without a restart.
+  const lists = isGuarded && options.backend === 'wheel' ? Object.entries(backendLists(options)) : []
   const hasWorkers = options.isWorkerLocal === true && isAtLeast(parseVersion(airflowVersion, 'airflow'), [3, 0, 0])
   return {
     settings: [
       ...backend.map((one) => ({ section: 'secrets', ...one })),
       ...(hasWorkers ? backend.map(({ key, value }) => ({ section: 'workers', key: `secrets_${key}`, value })) : []),
       ...optionSettings(options),
-      ...(spellings === undefined ? [] : [{ section: 'plenum', key: 'case_insensitive', value: spellings }]),
+      ...lists.flatMap(([key, value]) => (value === undefined ? [] : { section: 'plenum', key, value })),
     ],
     ...(options.packageFolder === undefined ? {} : { pythonPath: options.packageFolder }),
     warnings: [
@@ -187,14 +189,19 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
   }
 }
 
-/** Returns the IDs by kind, as `plenum_airflow/spellings.py` reads them, or undefined if there are none. */
-export function caseInsensitiveList({
+export type BackendLists = Pick<SettingsOptions, 'caseInsensitive' | 'alertConnections'>
+
+/** Returns the lists that Plenum's backend reads, as JSON. An empty list is undefined. */
+export function backendLists({
   caseInsensitive = [],
-}: Pick<SettingsOptions, 'caseInsensitive'>): string | undefined {
+  alertConnections = [],
+}: BackendLists): Record<'case_insensitive' | 'alert_connections', string | undefined> {
   const idsOf = (kind: string): string[] => caseInsensitive.flatMap((one) => (one.kind === kind ? one.id : []))
-  return caseInsensitive.length === 0
-    ? undefined
-    : inOneLine({ connection: idsOf('connection'), variable: idsOf('variable') })
+  const byKind = { connection: idsOf('connection'), variable: idsOf('variable') }
+  return {
+    case_insensitive: caseInsensitive.length === 0 ? undefined : inOneLine(byKind),
+    alert_connections: alertConnections.length === 0 ? undefined : inOneLine(alertConnections),
+  }
 }
 
 /** Returns the settings that make Airflow read its configuration options from Vault. */
@@ -291,7 +298,7 @@ function fileText(kwargs: Kwargs): string {
  * Serializes the kwargs as one line of JSON. Escapes everything that could be interpolated: `$NAME` in any Airflow
  * setting, `%` in airflow.cfg, and `{{` in Helm.
  */
-function inOneLine(kwargs: Kwargs): string {
+function inOneLine(kwargs: Kwargs | readonly string[]): string {
   return JSON.stringify(kwargs)
     .replaceAll('$', String.raw`\u0024`)
     .replaceAll('%', String.raw`\u0025`)

@@ -2,6 +2,7 @@
  * Compares entries across environments. Works on digests of the values and never returns a digest. Pure, and also runs
  * in the browser.
  */
+import { WHOLE_URL } from '../base/text/whole-url.ts'
 import type { Fingerprint } from '../base/sensitive/index.ts'
 import type { DeclaredEntry } from './hub.ts'
 
@@ -81,6 +82,7 @@ export function matrixOf(columns: readonly Column[]): EnvironmentComparison {
 }
 
 function onlyField(entry: Digested | undefined, field: string): Digested | undefined {
+  if (field === WHOLE_URL) return entry
   const value = entry?.fields?.get(field)
   return entry && { ...entry, fields: value && new Map([[field, value]]) }
 }

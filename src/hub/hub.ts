@@ -318,6 +318,8 @@ export interface Hub {
     readonly options: ReadonlyMap<string, string>
     /** Undefined if plenum.yaml does not choose, which means `provider`. */
     readonly backend?: BackendChoice | undefined
+    /** The IDs of the connections that Airflow keeps in memory for alerts. An environment need not have them all. */
+    readonly alertConnections?: readonly string[] | undefined
     /** Whether the compose file refers to `.plenum/compose`. Default: false. */
     readonly compose?: boolean | undefined
     /** The URL of Plenum's web UI, which the Airflow plugin links to. */
@@ -339,6 +341,8 @@ export interface Hub {
    * `.plenum`.
    */
   readonly store?: string | undefined
+  /** The patterns of every `adopt --except` so far. */
+  readonly adoptExcept?: readonly string[] | undefined
   /** The absolute paths of the env files. */
   readonly envFiles: readonly string[]
   /** The `env_files` that other environments read but the current environment does not. Default: none. */

@@ -112,6 +112,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
     airflow: airflowOf(written.airflow),
     ...(written.teams === undefined || written.teams === 'together' ? {} : { teams: written.teams }),
     ...(written.store === undefined ? {} : { store: written.store }),
+    ...(written.adopt_except && { adoptExcept: written.adopt_except }),
     envFiles: written.env_files.map((path) => resolve(folder, path)),
     ...(otherEnvFiles.length === 0 ? {} : { otherEnvFiles }),
     environments: new Map(environments),
@@ -469,6 +470,7 @@ function credential(written: WrittenCredential, folder: string): Reference {
 
 function airflowOf({
   options = {},
+  alert_connections: alertConnections,
   ui_url: uiUrl,
   snowflake_provider: snowflakeProvider,
   ...rest
@@ -476,6 +478,7 @@ function airflowOf({
   return {
     ...rest,
     options: new Map(Object.entries(options)),
+    ...(alertConnections && { alertConnections }),
     ...(uiUrl === undefined ? {} : { uiUrl }),
     ...(snowflakeProvider === undefined ? {} : { snowflakeProvider }),
   }

@@ -10,6 +10,7 @@ import type { Complaint } from './messages.ts'
 import { ENV_NAME } from './schema/schema.ts'
 import type { WrittenHub } from './written.ts'
 import { plenum } from '../base/findings/command-line.ts'
+import { WHOLE_URL } from '../base/text/whole-url.ts'
 
 const KINDS = ['secret', 'connection', 'variable'] as const
 const CONNECTION_FIELD = /^(?:host|port|schema|login|password|extra\..+)$/
@@ -74,7 +75,7 @@ export function withEnvVars(entry: DeclaredEntry, envVars: readonly EnvVar[]): D
 }
 
 function fieldOf(name: string, kind: DeclaredEntry['kind'], { field }: WrittenEnvVar): string {
-  return kind === 'secret' ? joinFieldPath([field ?? name]) : (field ?? 'value')
+  return kind === 'secret' ? joinFieldPath([field ?? name]) : (field ?? (kind === 'connection' ? WHOLE_URL : 'value'))
 }
 
 function mayMeet(hub: Hub, a: DeclaredEntry, b: DeclaredEntry): boolean {
@@ -99,7 +100,8 @@ function problemOfContainers(one: WrittenEnvVar, { airflow }: Hub): Complaint | 
   return undefined
 }
 
-function problemOf({ name, field }: EnvVar, { kind, path, external, fields }: DeclaredEntry): Complaint | undefined {
+function problemOf(one: EnvVar, { kind, path, external, fields }: DeclaredEntry): Complaint | undefined {
+  const { name, field } = one
   if (!ENV_NAME.test(name)) return complaint('invalid variable name', 'use letters, digits and underscores')
   if (isReservedName(name))
     return complaint(
@@ -110,8 +112,13 @@ function problemOf({ name, field }: EnvVar, { kind, path, external, fields }: De
     )
   if (!/^[\w./-]+$/.test(path))
     return complaint(`a Vault policy cannot name this ${kind}`, 'use only letters, digits, `_`, `.` and `-` in its ID')
-  if (kind === 'connection' && !CONNECTION_FIELD.test(field))
-    return complaint('a connection needs a valid field', 'use host, port, schema, login, password or extra.NAME')
+  if (field === WHOLE_URL && name.startsWith('AIRFLOW_CONN_') && isForAirflow(one))
+    return complaint(
+      'Airflow would give tasks this copy even after the connection is removed from Vault',
+      `for an alert's connection, run ${plenum('add alert ID')} instead`,
+    )
+  if (kind === 'connection' && field !== WHOLE_URL && !CONNECTION_FIELD.test(field))
+    return complaint('invalid field', 'use host, port, schema, login, password or extra.NAME, or no field for a URL')
   if (kind === 'variable' && field !== 'value') return complaint('a variable has no fields', 'remove `field`')
   if (kind === 'secret' && !external && !fields.has(field))
     return complaint(`the secret has no field ${splitFieldPath(field).join('.')}`, 'declare the field, or set `field`')

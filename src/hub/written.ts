@@ -138,12 +138,14 @@ export interface WrittenHub {
     readonly snowflake_provider?: string | undefined
     readonly options?: Readonly<Record<string, string>> | undefined
     readonly backend?: Hub['airflow']['backend']
+    readonly alert_connections?: readonly string[] | undefined
     readonly compose?: boolean | undefined
     readonly ui_url?: string | undefined
   }
   readonly vault: Hub['vault']
   readonly teams?: 'together' | 'moving' | 'apart' | undefined
   readonly store?: string | undefined
+  readonly adopt_except?: readonly string[] | undefined
   readonly env_files: readonly string[]
   readonly environments: Readonly<Record<string, WrittenEnvironment>>
   readonly projects: Readonly<Record<string, WrittenProject>>

@@ -27,6 +27,7 @@ analytics:
     warehouse: { conn_type: postgres, host: warehouse, password: { env: WAREHOUSE } }
   env_vars:
     DBT_PASSWORD: { connection: warehouse, field: password }
+    DATABASE_URL: { connection: warehouse }
 `
 
 /** Prints what the user's settings file saw, which Airflow loads before any DAG, and the paths that it read from Vault. */
@@ -57,7 +58,7 @@ SuccessTrigger()
 print("report", json.dumps({"restored": restored, "left": os.listdir(folder), "isSet": "BROKER_FILE" in os.environ}))
 `
 const LOCAL_SETTINGS = `import os
-SEEN = {name: os.environ[name] for name in ("BROKER_TOKEN", "REGION", "DBT_PASSWORD") if name in os.environ}
+SEEN = {name: os.environ[name] for name in ("BROKER_TOKEN", "REGION", "DBT_PASSWORD", "DATABASE_URL") if name in os.environ}
 CALLS = []
 def task_policy(task):
     CALLS.append("user")
@@ -93,7 +94,11 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
       policy: ['user'],
       reads: [expect.stringMatching(/region$/), expect.stringMatching(/zone$/), 'projects/trading/airflow_env'],
     })
-    expect((await start('team-analytics')).report.seen).toEqual({ DBT_PASSWORD: 'kanary-warehouse', REGION: 'north' })
+    expect((await start('team-analytics')).report.seen).toEqual({
+      DBT_PASSWORD: 'kanary-warehouse',
+      DATABASE_URL: 'postgresql://:kanary-warehouse@warehouse',
+      REGION: 'north',
+    })
   })
 
   it('writes a deleted key file again for a trigger, but only into a private folder', async () => {

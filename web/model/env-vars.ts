@@ -19,6 +19,7 @@ import {
 } from './entry.ts'
 import { overlap } from './fields.ts'
 import type { Indexed } from './published.ts'
+import { WHOLE_URL } from '../../src/base/text/whole-url.ts'
 
 export type Listed = ListedEnvVar<Entry & { readonly project: string }>
 
@@ -81,7 +82,9 @@ export function indexOfVariable(indexed: Indexed | undefined, { name }: EnvVar):
 }
 
 export function changeNotes(entry: Entry, fields: readonly string[]): string[] {
-  const changed = envVarsIn(entry).filter(({ field }) => fields.some((one) => overlap(one, field)))
+  const changed = envVarsIn(entry).filter(({ field }) =>
+    fields.some((one) => field === WHOLE_URL || overlap(one, field)),
+  )
   const names = abridged(
     changed.map(({ name }) => name),
     20,

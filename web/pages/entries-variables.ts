@@ -1,4 +1,5 @@
 /** Gives each environment variable a row in the entry list. A secret that only holds variables gets none. Pure. */
+import { WHOLE_URL } from '../../src/base/text/whole-url.ts'
 import type { EnvVar } from '../../src/hub/hub.ts'
 import { envVarsIn, historyOfField, holdsEnvVars, indexOfVariable, unlistedVariable } from '../model/env-vars.ts'
 import { isUri } from '../model/form.ts'
@@ -44,6 +45,8 @@ function itemOf(whole: Item, variable: EnvVar, isListed: boolean): Item {
   if (names === undefined) return { ...item, history: undefined, lacks: lacks === 'right' ? lacks : 'history' }
   const { field } = variable
   // A field may be a part of a URI or of a JSON text.
-  const isInText = whole.entry.kind === 'connection' && (isUri([...names]) || names.has(field.replace(/\..*/, '')))
+  const isInText =
+    whole.entry.kind === 'connection' &&
+    (field === WHOLE_URL || isUri([...names]) || names.has(field.replace(/\..*/, '')))
   return { ...item, history: names.has(field) || isInText ? (historyOfField(history, field) ?? history) : undefined }
 }

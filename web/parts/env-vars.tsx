@@ -1,4 +1,5 @@
 /** Shows the variables under `env_vars`: those of one entry, or the result of looking up a name. */
+import { WHOLE_URL } from '../../src/base/text/whole-url.ts'
 import type { EnvVar } from '../../src/hub/hub.ts'
 import { isForAirflow } from '../../src/hub/env-vars.ts'
 import { entryAddress, envVarAddress } from '../address.ts'
@@ -8,7 +9,8 @@ import { readEntrySnapshot } from '../vault/catalogs.ts'
 import { useLoad } from './hooks.ts'
 import { Pending, Prose } from './notices.tsx'
 
-const hasField = (names: readonly string[], { field }: EnvVar) => names.some((name) => overlap(name, field))
+const hasField = (names: readonly string[], { field }: EnvVar) =>
+  names.some((name) => field === WHOLE_URL || overlap(name, field))
 
 export function EnvVarList({ variables, names }: { variables: readonly EnvVar[]; names: readonly string[] }) {
   return (

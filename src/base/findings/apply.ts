@@ -69,6 +69,11 @@ export const APPLY = {
       "Airflow does not use Plenum's secrets backend, so tasks get old values or defaults while Vault is unavailable",
     fix: "[update Airflow's settings](secrets-backend.md#choose-the-backend), and restart it",
   },
+  'airflow-old-connection': {
+    happened:
+      'a running Airflow keeps an outdated copy of a connection [for alerts, DAG bundles or remote logging](secrets-backend.md#alerts-during-an-outage)',
+    fix: 'restart Airflow',
+  },
   'airflow-option': {
     happened: 'Airflow does not get one of its configuration options from Vault',
     fix: 'map the option to its secret under `airflow.options` in `plenum.yaml`',

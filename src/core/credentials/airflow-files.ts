@@ -15,9 +15,9 @@ import {
   type SettingsOptions,
   secretsSettings,
 } from '../../airflow/index.ts'
+import type { BackendLists } from '../../airflow/settings.ts'
 import {
   asPlatformLogin,
-  type DeclaredEntry,
   type Hub,
   type HubRole,
   isMeantFor,
@@ -110,8 +110,9 @@ export function needsPackage({ hub }: OpenHub, { purpose }: HubRole): boolean {
   return wantsPlenumBackend(hub.airflow) || envVarsOf(hub, purpose).length > 0
 }
 
-export function caseInsensitiveFor({ hub }: OpenHub, { purpose }: HubRole): DeclaredEntry[] {
-  return caseInsensitiveEntries(hub).filter((entry) => isMeantFor(purpose, entry))
+export function backendListsFor({ hub }: OpenHub, { purpose }: HubRole): BackendLists {
+  const caseInsensitive = caseInsensitiveEntries(hub).filter((entry) => isMeantFor(purpose, entry))
+  return { caseInsensitive, alertConnections: hub.airflow.alertConnections }
 }
 
 /**
@@ -329,7 +330,7 @@ export function settingsOptions(
     isLocal: hub.target.kind === 'remote' ? undefined : true,
     backend: airflow.backend,
     packageFolder: hasFolder && needsPackage(hub, role) ? folder : undefined,
-    caseInsensitive: caseInsensitiveFor(hub, role),
+    ...backendListsFor(hub, role),
     ...(role.login === undefined
       ? {}
       : { platform: { kind: role.login.kind, role: role.name, tokenFile: role.login.tokenFile } }),

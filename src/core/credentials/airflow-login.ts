@@ -41,13 +41,7 @@ import { type Identity, identify } from '../runtime/identity.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { isReadable, requireCredentials } from '../runtime/role-files.ts'
 import { isAlive } from '../../base/system/proc.ts'
-import {
-  airflowCredentialFiles,
-  caseInsensitiveFor,
-  needsPackage,
-  servesPage,
-  settingsOptions,
-} from './airflow-files.ts'
+import { airflowCredentialFiles, backendListsFor, needsPackage, servesPage, settingsOptions } from './airflow-files.ts'
 import { caCopy } from './ca-copies.ts'
 import { type ClientFile, writeClientFiles } from './client-file.ts'
 import { packageFiles } from './package-files.ts'
@@ -113,9 +107,7 @@ export async function withAirflowSettings<T>(
     writeClientFiles([
       ...caCopy(files, endpoint.connection.caCert),
       ...clientCertificate(files.certificate, endpoint),
-      ...(packageFolder === undefined
-        ? []
-        : packageFiles(packageFolder, { caseInsensitive: caseInsensitiveFor(hub, role) })),
+      ...(packageFolder === undefined ? [] : packageFiles(packageFolder, backendListsFor(hub, role))),
     ])
     const local = withReadableFolders(hub, {
       ...settingsOptions(

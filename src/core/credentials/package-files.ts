@@ -1,7 +1,7 @@
 /** Computes the copy of Plenum's Python package for a folder on Airflow's PYTHONPATH. */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
-import { caseInsensitiveList, type SettingsOptions } from '../../airflow/settings.ts'
+import { type BackendLists, backendLists } from '../../airflow/settings.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { PYTHON_PACKAGE, pythonFilesIn, pythonSource } from '../../base/system/python-package.ts'
 import type { ClientFile } from './client-file.ts'
@@ -9,20 +9,18 @@ import type { ClientFile } from './client-file.ts'
 /** The copy hides an installed wheel, so it needs the plugin too. The probe is sent each time that it runs. */
 const FOLDERS = ['.', 'view', 'writer']
 
-export function packageFiles(folder: string, options: Pick<SettingsOptions, 'caseInsensitive'>): ClientFile[] {
+export function packageFiles(folder: string, options: BackendLists): ClientFile[] {
   const partOf = join(folder, PYTHON_PACKAGE)
   const code = FOLDERS.flatMap(pythonFilesIn).map((name) => ({
     ...programFile(join(partOf, name), pythonSource(name)),
     partOf,
   }))
-  const list = caseInsensitiveList(options)
-  const text = list === undefined ? undefined : sensitive(`${list}\n`)
+  const lists = Object.entries(backendLists(options)).map(([name, list]) => ({
+    path: join(partOf, `${name}.json`),
+    text: list === undefined ? undefined : sensitive(`${list}\n`),
+  }))
   // Earlier releases had a page of Plenum's own.
-  return [
-    ...code,
-    { path: join(partOf, 'page'), text: undefined },
-    { path: join(partOf, 'case_insensitive.json'), text },
-  ]
+  return [...code, { path: join(partOf, 'page'), text: undefined }, ...lists]
 }
 
 /** Computes the package metadata through which Airflow finds a module. Without an entry point, it is removed. */

@@ -18,6 +18,7 @@ import { readSecret, readSubkeys, type SecretData } from '../../vault/index.ts'
 import { type Entry, isLive, type Kind, versionOf } from './entry.ts'
 import type { Session } from './find.ts'
 import { denied } from './refusals.ts'
+import { WHOLE_URL } from '../../base/text/whole-url.ts'
 
 export type Value = Sensitive<Json>
 export type Values = ReadonlyMap<string, Value>
@@ -65,7 +66,7 @@ export async function readNames(
 
 /** A field may be an object, or a part of a JSON text. */
 export function mayHaveField(fields: Values, field: string): boolean {
-  if (fields.has(field)) return true
+  if (fields.has(field) || (field === WHOLE_URL && fields.size > 0)) return true
   return [...fields.keys()].some((one) => `${one}.`.startsWith(`${field}.`) || field.startsWith(`${one}.`))
 }
 

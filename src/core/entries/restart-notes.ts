@@ -5,11 +5,16 @@ import { visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { servesContainers } from '../runtime/served.ts'
 import { updateHint } from '../kubernetes/hub-pods.ts'
+import { keptCopyNotes } from './alert-connections.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { WHOLE_URL } from '../../base/text/whole-url.ts'
+
+const carries = (field: string, fields: readonly string[]): boolean =>
+  field === WHOLE_URL ? fields.some((one) => one !== 'description') : fields.includes(field)
 
 /** Returns the names under `env_vars` that carry one of the fields. */
 export function envVarsOf(declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
-  return declared?.envVars?.flatMap(({ name, field }) => (fields.includes(field) ? name : [])) ?? []
+  return declared?.envVars?.flatMap(({ name, field }) => (carries(field, fields) ? name : [])) ?? []
 }
 
 export function restartNotes(
@@ -20,7 +25,7 @@ export function restartNotes(
 ): string[] {
   const isValue = declared?.kind === 'secret' && fields.includes('value')
   const options = [...open.hub.airflow.options].flatMap(([option, id]) => (isValue && id === declared.id ? option : []))
-  const changed = declared?.envVars?.filter(({ field }) => fields.includes(field)) ?? []
+  const changed = declared?.envVars?.filter(({ field }) => carries(field, fields)) ?? []
   const variables = changed.filter(isForAirflow).map(({ name }) => name)
   const isInPods = open.target.airflowLocation?.kubernetes !== undefined
   const hasList = open.target.chartValues !== undefined
@@ -39,6 +44,7 @@ export function restartNotes(
     declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true
   const unlisted = fields.filter(isUnlisted)
   return [
+    ...(fields.some((field) => field !== 'description') ? keptCopyNotes(open.hub, declared) : []),
     ...(needsUpgrade ? [`${purpose}, ${updateHint(open)}`] : []),
     ...(names.length === 0
       ? []

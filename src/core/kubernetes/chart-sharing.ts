@@ -4,11 +4,12 @@
  */
 import { belowDagFolder, teamOfDagFile } from './team-policy.ts'
 import type { DeclaredEntry } from '../../hub/index.ts'
-import type { CodeFile, Launch, Use } from '../../sources/dags/index.ts'
+import type { AlertUse, CodeFile, Launch, Use } from '../../sources/dags/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
 
 export interface Code {
   readonly uses: readonly Use[]
+  readonly alerts?: readonly AlertUse[]
   readonly launches: readonly Launch[]
   readonly files: readonly CodeFile[]
   /** The repository folder that Airflow uses as its DAG folder, if the chart values specify one. */
@@ -39,6 +40,10 @@ export function readersOf({ kind, id }: Entry, code: Code): EntryConsumer[] {
   return [
     ...(isOption ? [{ team: undefined, why: "an option in the chart's config" }] : []),
     ...uses.flatMap((use) => readersOfUse(use, code)),
+    // The DAG processor runs a DAG's callbacks, and those of a task that was killed.
+    ...(code.alerts ?? [])
+      .filter((one) => one.kind === kind && one.id === id)
+      .map(({ file, line }) => ({ team: undefined, why: `a failure callback (${file}:${line})` })),
   ]
 }
 

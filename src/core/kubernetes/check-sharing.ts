@@ -23,7 +23,7 @@ export function sharingFindings(
     const entry = entries.get(`${use.kind}:${use.id}`)
     if (entry === undefined || entry.sharedWith === 'all' || use.how === 'written') return []
     const allowed = [entry.project, ...(entry.sharedWith ?? [])]
-    const readers = readersOf(entry, { ...dags, uses: [use], teams, dagFolder: undefined, config: '' })
+    const readers = readersOf(entry, { ...dags, uses: [use], alerts: [], teams, dagFolder: undefined, config: '' })
     const [first] = readers
     if (first === undefined || readers.some(({ team = '' }) => allowed.includes(team))) return []
     return {

@@ -8,7 +8,7 @@
 import { objectName, POD_FILES } from '../../airflow/index.ts'
 import { ENV_VARS_LIST } from '../../airflow/env-vars.ts'
 import { PACKAGE_SECRET } from '../../airflow/pod-layout.ts'
-import { caseInsensitiveList, PLENUM_BACKEND, platformKwargs, type SettingsOptions } from '../../airflow/settings.ts'
+import { backendLists, PLENUM_BACKEND, platformKwargs, type SettingsOptions } from '../../airflow/settings.ts'
 import { type HubRole, lookupFoldersOf } from '../../hub/index.ts'
 import { caseInsensitiveEntries } from '../../hub/spellings.ts'
 import { listText } from '../credentials/env-vars-files.ts'
@@ -41,6 +41,8 @@ export function podPackage(
     lookupFoldersOf(hub, purpose, 'connection')[0],
     listedVariables(hub, purpose),
   ])
+  const { alertConnections } = hub.airflow
+  const ofBackend = backendLists({ caseInsensitive: caseInsensitiveEntries(hub), alertConnections })
   // The keys never change, because `kubectl apply` does not remove a key that has left `stringData`.
   const lists = {
     [KWARGS_FILE]: jsonText(platform ? platformKwargs(options, platform) : {}),
@@ -48,7 +50,8 @@ export function podPackage(
       listedVariables(hub, central.purpose),
       teams.length === 0 ? undefined : Object.fromEntries(ofTeams),
     ),
-    'case_insensitive.json': `${caseInsensitiveList({ caseInsensitive: caseInsensitiveEntries(hub) }) ?? '{}'}\n`,
+    'case_insensitive.json': `${ofBackend.case_insensitive ?? '{}'}\n`,
+    'alert_connections.json': `${ofBackend.alert_connections ?? '[]'}\n`,
     'plugin.json': pluginText(pluginSettings(open, servesPage(open, central)), options),
   }
   // The chart renders these texts as templates.

@@ -2,6 +2,7 @@
 import { maskingWarning } from '../../airflow/masking.ts'
 import { wantsPlenumBackend } from '../../airflow/settings.ts'
 import { hasPage } from '../../hub/access/page-policy.ts'
+import { visible } from '../../base/sensitive/index.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
@@ -97,6 +98,14 @@ function adviceFor(
   if (pages !== undefined) found.push({ code: 'airflow-pages', workload, ...pages })
   const unguarded = guardFinding(hub, answer)
   if (unguarded !== undefined) found.push({ code: 'airflow-backend', workload, ...unguarded })
+  for (const id of answer.oldAlertCopies ?? [])
+    found.push({
+      code: 'airflow-old-connection',
+      state: 'problem',
+      workload,
+      message: `Airflow started before connection ${visible(id)} changed, and keeps the old one for alerts, DAG bundles and remote logging`,
+      hint: 'restart Airflow',
+    })
   const masking = maskingWarning(airflow)
   if (masking !== undefined) warn('airflow-masking', masking)
   if (!hasDeclaredVersions(hub, answer))

@@ -128,6 +128,8 @@ export interface Answered {
     | undefined
   /** Reported only in a trial. */
   readonly pythonPath?: string | undefined
+  /** The connections of which a running component keeps an outdated copy for alerts. */
+  readonly oldAlertCopies?: readonly string[] | undefined
   /** The options among the lookups that this Airflow can read from a secrets backend. */
   readonly secretOptions?: readonly string[] | undefined
   /** The keys are those of `subjectOf`. */
@@ -172,6 +174,7 @@ const AIRFLOW = z.object({
     .optional(),
   pythonPath: text,
   secretOptions: texts.optional(),
+  oldAlertCopies: texts.optional(),
   backend: z.object({
     name: text,
     isVault: z.boolean(),

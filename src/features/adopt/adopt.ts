@@ -27,6 +27,7 @@ import { activeAirflow } from './trial/load-dags.ts'
 import { locateAirflow, projectFolder } from './project/locate.ts'
 import { planAdoption, type Planned, type PlanOptions } from './plan/plan.ts'
 import { requireAdoptionAccess } from './write/write-files.ts'
+import { withRecordedExceptions } from './plan/record-choices.ts'
 import { requireRemovable } from './plan/old-values.ts'
 import { requirePodsServed } from './trial/pods-served.ts'
 import { removeRows } from './write/remove-rows.ts'
@@ -85,8 +86,9 @@ export interface Adoption extends Proposal, Verdict {
 }
 
 /** @throws {CommandError | ImportError | FinishError | VaultError} */
-export async function adopt(given: string, options: AdoptOptions): Promise<Adoption> {
-  const path = projectFolder(given, options)
+export async function adopt(given: string, flags: AdoptOptions): Promise<Adoption> {
+  const path = projectFolder(given, flags)
+  const options = withRecordedExceptions(path, flags)
   const deployments = locateAirflow(path, options)
   const elsewhere = whereToRun(path, deployments, options)
   if (elsewhere !== undefined) return { ...NOTHING, left: [elsewhere] }

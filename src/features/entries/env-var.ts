@@ -11,6 +11,7 @@ import {
   listEnvVar,
   type NamedEnvVar,
   type ResolvedName,
+  servedFromError,
   unlistEnvVar,
 } from '../../core/entries/env-vars.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
@@ -36,6 +37,7 @@ import { readSavedDeclaration, saveDeclaration } from './saved-declarations.ts'
 import { served } from './serve-added.ts'
 import { envVarName } from '../../hub/pages.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { WHOLE_URL } from '../../base/text/whole-url.ts'
 
 export interface NewEnvVar extends Pick<WrittenEnvVar, 'as' | 'to' | 'setting'> {
   /** `[env:][PROJECT/]NAME` */
@@ -54,6 +56,7 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   const { name, project: named = asked.project } = splitEnvVarName(asked.name)
   requireUsableName(session, name)
   const listed = envVarNamed(hub, named === undefined ? name : `${named}/${name}`)
+  if (listed !== undefined) requireOwnValue(session, listed)
   const project = named ?? listed?.entry.project ?? projectFor(hub, name)
   if (hub.projects.length > 0) requireProject(hub, project)
   const edits = new FileEdits(session)
@@ -98,6 +101,11 @@ function notesOnNew({ hub, environment }: Session, name: string): string[] {
   return [...hub.environments.keys()].flatMap((other) =>
     other === environment ? [] : `${other} needs its own value: run ${plenum(`set ${name}`, other)}`,
   )
+}
+
+export function requireOwnValue(open: OpenHub, variable: NamedEnvVar): void {
+  if (variable.field === WHOLE_URL)
+    throw servedFromError(open, variable, (entry) => `run ${plenum(`set ${entry} FIELD`)} to change that connection`)
 }
 
 export function requireUsableName(open: OpenHub, name: string): void {

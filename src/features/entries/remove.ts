@@ -19,6 +19,7 @@ import {
   writtenPlaces,
 } from '../../core/entries/declarations.ts'
 import { isRevokedVersion } from '../../hub/formats/marks.ts'
+import { keptCopyNotes } from '../../core/entries/alert-connections.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
@@ -91,6 +92,7 @@ export async function removeIn(session: Session, entry: Entry, options: RemoveOp
       edits,
       fields: [],
       notes: [
+        ...keptCopyNotes(session.hub, entry),
         ...(stored === undefined
           ? [
               `this entry is not stored in Vault, so there will be no value to restore; its declaration will be backed up in ${shown(savedDeclarationPath(session, entry, places[0]))}`,

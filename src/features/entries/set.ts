@@ -15,7 +15,7 @@ import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
 import { entriesWithId } from '../../hub/pages.ts'
-import { addEnvVarIn, removeEnvVar } from './env-var.ts'
+import { addEnvVarIn, removeEnvVar, requireOwnValue } from './env-var.ts'
 import { fieldOfLabel, noField } from './show.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
@@ -58,6 +58,7 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     if (named === undefined) throw await unknownEntryError(session, given)
     const { entry, variable } = named
     if (variable !== undefined && value === null) return removeEnvVar(session, variable, options)
+    if (variable !== undefined) requireOwnValue(session, variable)
     if (variable !== undefined && value !== null && !isLive(entry.stored) && variable.entry.external)
       return addEnvVarIn(session, { name: given, value }, options)
     await requireChangeable(session, entry)

@@ -38,6 +38,7 @@ import { isUser, type Login } from './subject.ts'
 import { fieldsWithRevokedValues, rememberValues, valuesNotRecorded } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
 import { withLease } from '../../core/lease/lease.ts'
+import { isKeptInMemory } from '../../core/entries/alert-connections.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
@@ -297,6 +298,11 @@ function stepsOf(session: Session, scope: Scope): string[] {
       : [
           `leave the values in the env files and containers of ${abridged(services, 8)}: replace the values to end that`,
         ]),
+    ...reach.flatMap(({ declared }) =>
+      declared && isKeptInMemory(session.hub, declared)
+        ? `leave ${declared.id} in the memory of a running Airflow, for alerts during an outage: restart it to end that`
+        : [],
+    ),
     ...rotationStep(reach),
     `list the exposed entries (${reach.length}) and who read them`,
   ]

@@ -1,4 +1,5 @@
 /** Every migration, in the order in which their steps run. */
+import { listAlertConnections } from './alerts.ts'
 import { upgradeBackend } from './backend.ts'
 import { rewireChart } from './chart.ts'
 import { moveOwnStore } from './compose/move-store.ts'
@@ -14,6 +15,7 @@ export const MIGRATIONS: readonly Migration[] = [
   rewireCompose,
   rewireChart,
   upgradeBackend,
+  listAlertConnections,
   deleteSyncRole,
   upgradeVault,
 ]

@@ -9,6 +9,7 @@
 import { splitFieldPath } from '../field-path.ts'
 import { CHANGE_PREFIX, type CustomMetadata, isChangeRecord } from './marks.ts'
 import { MAX_METADATA_KEYS, MAX_METADATA_VALUE_BYTES } from './metadata-limits.ts'
+import { WHOLE_URL } from '../../base/text/whole-url.ts'
 
 const FORMAT = 1
 
@@ -212,7 +213,7 @@ function asciiJson(record: object): string {
 }
 
 export function mayHaveChanged(record: ChangeRecord | undefined, field: string): boolean {
-  if (record?.fields === undefined || record.moreFields !== undefined) return true
+  if (record?.fields === undefined || record.moreFields !== undefined || field === WHOLE_URL) return true
   const keys = splitFieldPath(field)
   // A record shortens long names, and does not list the fields inside a URI.
   return record.fields.some(

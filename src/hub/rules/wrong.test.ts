@@ -806,7 +806,7 @@ const WRONG: readonly Case[] = [
   ...[
     ['a source that the project lacks', 'TOKEN', '{ secret: other }'],
     ['two sources', 'TOKEN', '{ secret: a, connection: b }'],
-    ['a connection without a field', 'TOKEN', '{ connection: b }'],
+    ['a field that no connection has', 'TOKEN', '{ connection: b, field: pin }'],
     ...[
       'LD_PRELOAD',
       'PYTHONPATH',

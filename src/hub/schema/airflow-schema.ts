@@ -35,6 +35,14 @@ const section = z
       description:
         "The secrets backend. Plenum's fails a lookup while Vault is unavailable. With `plenum`, Plenum delivers it. With `wheel`, you install the package plenum-airflow. With `provider`, tasks get old values or defaults during an outage. Default: `plenum`, once Airflow can import it.",
     }),
+    alert_connections: z
+      .array(nonEmpty)
+      .optional()
+      .meta({
+        description:
+          "The connections that failure callbacks, notifiers, e-mail, DAG bundles and remote logging use. Plenum's backend keeps a copy of each in memory, so that alerts are sent while Vault is unavailable. `plenum adopt` lists those that it finds.",
+        examples: [['smtp_default', 'slack_default']],
+      }),
     compose: z.boolean().optional().meta({
       description:
         'Whether the compose file refers to `.plenum/compose`, so that each machine chooses the environment that its containers read. `plenum adopt` sets it.',

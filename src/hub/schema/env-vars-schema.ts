@@ -20,7 +20,7 @@ const envVar = z.strictObject({
   connection: name("ID of one of the project's connections. The project's services may then read that connection."),
   variable: name("Key of one of the project's variables. The project's services may then read that variable."),
   field: name(
-    "The field that has the value, such as password or extra.token. Required for a connection. Default for a secret: the environment variable's name.",
+    "The field that has the value, such as password or extra.token. Default for a connection: all of it as a URL. Default for a secret: the environment variable's name.",
   ),
   as: z.literal('file').optional().meta({
     description: 'Writes the value to a private temporary file, and sets the environment variable to its path.',

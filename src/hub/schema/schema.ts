@@ -392,6 +392,14 @@ const hub = z
         "Name (not a path) of the embedded server's store in ~/.local/share/plenum/stores. Clones and worktrees on one machine can share a named store. By default, each has its own.",
       examples: ['analytics-5f3a9c1e'],
     }),
+    adopt_except: z
+      .array(nonEmpty)
+      .optional()
+      .meta({
+        description:
+          'Patterns for the entries, variables and key files that `plenum adopt` leaves in place, in every environment. Written by `plenum adopt --except`.',
+        examples: [['slack_default', 'variable:legacy_*']],
+      }),
     env_files: z
       .array(nonEmpty)
       .default([])

@@ -89,6 +89,14 @@ export interface Use extends Step {
   readonly dags: readonly string[]
 }
 
+/** What a failure handler looks up. The position is where the handler is set. */
+export interface AlertUse extends FilePosition {
+  /** `email` stands for Airflow's own e-mail, whose connection is a setting. */
+  readonly kind: 'connection' | 'variable' | 'email'
+  /** With `*` for any part that is only known at run time. */
+  readonly id: string
+}
+
 /** A location where a secret ends up stored in plaintext. */
 export interface Leak extends Step {
   readonly to: 'templated-argument' | 'xcom' | 'log' | 'environment'
@@ -136,6 +144,7 @@ export interface DagFacts {
    */
   readonly files: readonly string[]
   readonly uses: readonly Use[]
+  readonly alerts: readonly AlertUse[]
   readonly leaks: readonly Leak[]
   readonly clients: readonly OwnClient[]
   readonly taskPythons: readonly TaskPython[]

@@ -1,6 +1,8 @@
 /** Parses a batch of Python files on the current thread, and retains only the results of `pythonFacts`. */
 import { LRUCache } from 'lru-cache'
 import type { FilePosition } from '../../base/findings/index.ts'
+import { alertsIn } from './alerts.ts'
+import type { AlertUse } from './facts.ts'
 import { Follower } from './follow.ts'
 import { pythonParser } from './parser.ts'
 import { placesIn } from './positions.ts'
@@ -24,6 +26,7 @@ export interface Batch {
 
 export interface ReadFile extends PythonFacts {
   readonly top: string
+  readonly alerts: readonly AlertUse[]
   readonly error: FilePosition | undefined
 }
 
@@ -67,9 +70,10 @@ export async function readBatch({ wanted, imported, find, textOf, onRead }: Batc
     const placeOf = placesIn(path, module.text)
     const error = module.errorAt === undefined ? undefined : placeOf(module.errorAt)
     const facts = pythonFacts(code, module, placeOf)
+    const alerts = alertsIn(code, module).map(({ at, ...one }) => ({ ...one, ...placeOf(at) }))
     if (lacksText) break
     // Clone the result, because its strings are slices that would keep the whole file's text in memory.
-    result.read.set(path, structuredClone({ top: module.top.key, error, ...facts }))
+    result.read.set(path, structuredClone({ top: module.top.key, error, alerts, ...facts }))
     onRead()
   }
   return result

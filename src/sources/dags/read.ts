@@ -3,7 +3,7 @@
  * file's top level runs at parse time. Any code that the top level reaches through calls and imports also counts as
  * running at parse time.
  */
-import type { CodeFile, CodeMount, DagFacts, ReadCodeOptions, Use } from './facts.ts'
+import type { AlertUse, CodeFile, CodeMount, DagFacts, ReadCodeOptions, Use } from './facts.ts'
 import { placeLaunches } from './launches.ts'
 import { IN_DAG_FOLDER, mountedPath } from './mounts.ts'
 import { placesIn } from './positions.ts'
@@ -42,6 +42,7 @@ export async function readDagCode(given: Iterable<CodeFile>, options: ReadCodeOp
   return {
     files: [...project.code],
     uses: [...uses, ...others.flatMap((one) => one.uses)],
+    alerts: [...all, ...others].flatMap(({ alerts = [] }) => alerts),
     leaks: all.flatMap(({ leaks }) =>
       leaks.filter((one) => one.through !== 'return' || tasks.has(one.scope)).map(timed),
     ),
@@ -56,7 +57,7 @@ export async function readDagCode(given: Iterable<CodeFile>, options: ReadCodeOp
 function readOther(
   file: CodeFile,
   mounts: readonly CodeMount[],
-): { readonly uses: Use[]; readonly error?: FilePosition | undefined } {
+): { readonly uses: Use[]; readonly alerts?: AlertUse[]; readonly error?: FilePosition | undefined } {
   const { path } = file
   const isYaml = /\.ya?ml$/.test(path)
   const isTemplate = IN_DAG_FOLDER.test(mountedPath(path, mounts)) || /(?:^|\/)include\/|\.sql$/.test(path)
@@ -69,7 +70,9 @@ function readOther(
       : { mentions: isTemplate ? [...mentionsInJinja(text)] : [], dags: [], errorAt: undefined }
   const query = path.endsWith('.sql') ? text.search(SELECTS_VARIABLES) : -1
   const all = query < 0 ? mentions : [...mentions, { ...listing('SQL'), at: query }]
+  const callbacks = dags.length === 0 ? [] : [...text.matchAll(/^[ \t]*on_(?:failure|retry)_callback\w*:/gm)]
   return {
+    alerts: callbacks.map(({ index }) => ({ kind: 'connection', id: '*', ...placeOf(index) })),
     uses: all.map(({ at, ...one }) => ({ ...one, ...placeOf(at), atParseTime: one.how === 'read', dags })),
     error: errorAt === undefined ? undefined : placeOf(errorAt),
   }

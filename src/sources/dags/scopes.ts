@@ -101,6 +101,9 @@ interface Template {
 
 export const UNKNOWN: Expression = { is: 'unknown' }
 
+/** The arguments and attributes that take a task's or a DAG's failure handlers. */
+export const CALLBACK: RegExp = /^on_(?:failure|retry)_callback$/
+
 export function moduleOf(file: string, text: string, root: Syntax): Module {
   const reader = new ScopeReader(text)
   const top = new Scope('module', file, '', -1)
@@ -279,6 +282,8 @@ class ScopeReader {
     else if (type !== 'attribute') {
       for (const [index, child] of children.entries())
         this.#assign(child, (value.is === 'list' && value.parts[index]) || UNKNOWN, scope, at)
+    } else if (CALLBACK.test(this.#source(children[1]))) {
+      scope.dicts.push([{ name: this.#source(children[1]), value, at: target.start }])
     } else if (this.#source(children[0]) === 'self' && scope.parent?.kind === 'class') {
       // For `self.x = value`, store the binding in the method's scope, where `value` can be resolved. The class's scope
       // records only which method assigns `self.x`.

@@ -35,7 +35,7 @@ const READS = /\b(?:Variable\.a?get|Hook\.get_connection|Connection\.get)\(/
 const CREATES = /\b(?:Connection|Variable\.a?set)\(/
 const IMPORTS_AIRFLOW = /(?:import|from) airflow\b/
 const RELEVANT_KEYWORD =
-  /Variable|variables set|(?:FROM|from) \S*variable\b|[Cc]onn|Hook|environ|getenv|dotenv|decouple|BaseSettings|\bvar\b|hvac|consul|[Ss]ecret|password|token|api_key|v1\/auth|kafka_config_id|ObjectStoragePath|[Kk]ubernetes|[Vv]irtualenv|xternal_?[Pp]ython|providers\.(?!standard)/
+  /Variable|variables set|(?:FROM|from) \S*variable\b|[Cc]onn|Hook|environ|getenv|dotenv|decouple|BaseSettings|\bvar\b|hvac|consul|[Ss]ecret|password|token|api_key|v1\/auth|kafka_config_id|ObjectStoragePath|[Kk]ubernetes|[Vv]irtualenv|email["']?\s*[:=]|xternal_?[Pp]ython|providers\.(?!standard)/
 const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\\\r?\n|.)*)/gm
 
 /**

@@ -260,14 +260,6 @@ it('rejects uncommitted changes, and a Vault specified only by VAULT_ADDR', asyn
   await expect(adopt(folder, { ...YES, allowDirty: true })).rejects.toThrow('VAULT_ADDR is set')
 })
 
-it("warns before it moves an alert's connection, unless that is excluded", async () => {
-  const lines = 'AIRFLOW_CONN_SLACK_DEFAULT=http://:kanary-5@chat\nAIRFLOW_CONN_PIT=http://:kanary-6@pit\n'
-  const folder = project({ ...SMALL, '.env': lines })
-  const preview = async (...flags) => (await plenumIn(folder, 'adopt', '--dry-run', ...flags)).text
-  expect(await preview()).toContain('Alerts that use slack_default will be lost')
-  expect(await preview('--except', 'slack_default')).not.toContain('Alerts that use')
-})
-
 it('edits a symlinked file once, and changes no unrelated setting', async () => {
   const folder = project({ '.env.dev': SMALL['.env'], 'compose.yaml': EMPTY_KEY, 'dags/pit.py': SMALL['dags/pit.py'] })
   symlinkSync('.env.dev', join(folder, '.env'))

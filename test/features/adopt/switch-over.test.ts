@@ -141,6 +141,14 @@ it('the first `up -e` stops before it links, whatever --yes says, and `adopt -e`
   expect(await run('up --yes')).toContain('compared 4 values with Vault: none changes')
 })
 
+it('keeps to the exceptions that were recorded on a laptop', async () => {
+  const { run, at } = await production(`${OWN}AIRFLOW_CONN_BELL=http://:canary-own-bell-4711@bell\n`)
+  appendFileSync(at('plenum.yaml'), 'adopt_except: [AIRFLOW_CONN_BELL, MAIL_TOKEN]\n')
+  const said = await run('adopt --yes --overwrite')
+  expect(said).toMatch(/AIRFLOW_CONN_BELL.*MAIL_TOKEN|MAIL_TOKEN.*AIRFLOW_CONN_BELL/)
+  await run('show bell', 1)
+})
+
 it('--accept-vault connects, and a connected folder is never stopped', async () => {
   const { at, run, stored } = await production()
   expect(await run('up --yes --accept-vault')).toContain('other values for FEED_TOKEN')

@@ -1,5 +1,5 @@
 """
-Tells whether Airflow is handling a failure, and so may be sending an alert.
+Tells whether Airflow is handling a failure, or fetching a DAG bundle, without which no failure handler can run.
 
 Airflow does not tell a backend who is asking, so this reads the call stack. Any caller that it does not recognise
 counts as task code.
@@ -20,14 +20,20 @@ HANDLERS: dict[str, Callable[[Any], bool]] = {
     "airflow.dag_processing.processor._execute_task_callbacks": lambda given: _is_failure(given.get("request")),
     "airflow.dag_processing.processor._execute_email_callbacks": lambda _: True,
 }
+BUNDLE_METHODS = ("__init__", "initialize", "refresh", "get_current_version")
 
 
 def is_handling_failure() -> bool:
     for frame, _ in traceback.walk_stack(sys._getframe()):
         applies = HANDLERS.get(f"{frame.f_globals.get('__name__')}.{frame.f_code.co_name}")
-        if applies and applies(frame.f_locals):
+        if (applies and applies(frame.f_locals)) or _is_in_bundle(frame):
             return True
     return False
+
+
+def _is_in_bundle(frame: Any) -> bool:
+    base = getattr(sys.modules.get("airflow.dag_processing.bundles.base"), "BaseDagBundle", None)
+    return bool(base) and frame.f_code.co_name in BUNDLE_METHODS and base in type(frame.f_locals.get("self")).__mro__
 
 
 def _is_failure(request: Any) -> bool:

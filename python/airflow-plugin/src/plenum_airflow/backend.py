@@ -2,7 +2,7 @@
 The provider's secrets backend, changed so that a lookup returns Vault's answer or fails.
 
 Airflow builds the backend while it imports its configuration, so the constructor uses no models. It uses the
-network only in a DAG processor that is starting.
+network only in a DAG processor that is starting, and to read the connections for alerts.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from airflow.providers.hashicorp.secrets.vault import VaultBackend as ProviderBa
 from airflow.secrets.environment_variables import EnvironmentVariablesBackend
 
 from . import row_events  # noqa: F401 - it listens to SQLAlchemy's events.
+from .alert_copies import ASKING, answer_task, copy_of, from_api_server, keep_copies
 from .alerts import is_handling_failure
 from .client import Client, Denied
 from .config import IS_IN_POD, POD_ZIP, KwargsFile, is_health_check, setting
@@ -43,6 +44,8 @@ def _guarded(kind: str) -> Callable[..., Any]:
     @functools.wraps(getattr(ProviderBackend, "get_" + kind))
     def look_up(self: VaultBackend, *args: Any, **kwargs: Any) -> Any:
         name = args[0] if args else kwargs.get("conn_id", kwargs.get("key"))
+        if kind == "connection" and str(name).startswith(ASKING):
+            return answer_task(self, str(name))
         rest = {key: value for key, value in kwargs.items() if key not in ("conn_id", "key")}
 
         def read(spelling: Any) -> Any:
@@ -92,6 +95,7 @@ class VaultBackend(ProviderBackend):  # type: ignore[misc]
         os.environ["PLENUM_HAS_BACKEND"] = "1"
         _export_package()
         wait_at_start(self._outage)
+        keep_copies(self)
 
     def get_config(self, key: str) -> Any:
         if is_health_check() and all(setting(*option) != key for option in FOR_HEALTH_CHECKS):
@@ -109,13 +113,15 @@ class VaultBackend(ProviderBackend):  # type: ignore[misc]
         """Reads the variable itself: if Airflow went on to do that, its database would be next."""
         variable = f"AIRFLOW_CONN_{name}".upper()
         try:
-            value = EnvironmentVariablesBackend().get_conn_value(*args, **kwargs)
-            found = self.deserialize_connection(name, value) if value else None
+            found = copy_of(self, name) or from_api_server(name)
+            value = None if found else EnvironmentVariablesBackend().get_conn_value(*args, **kwargs)
+            found = self.deserialize_connection(name, value) if value else found
         except Exception as error:  # noqa: BLE001 - its text may quote the value.
-            raise failure(f"{problem}, and reading {variable} raised {type(error).__name__}") from None
+            raise failure(f"{problem}, and reading its copy or {variable} raised {type(error).__name__}") from None
         if found is None:
-            raise failure(f"{problem}. To send alerts during an outage, set {variable}", for_alert=True) from None
-        self.log.warning("plenum: %s. Using %s to handle the failure", problem, variable)
+            advice = "To send alerts during an outage, list it under airflow.alert_connections in plenum.yaml"
+            raise failure(f"{problem}. {advice}", for_alert=True) from None
+        self.log.warning("plenum: %s. Using %s", problem, variable if value else "the copy that is kept for alerts")
         return found
 
     def _outage(self) -> str | None:

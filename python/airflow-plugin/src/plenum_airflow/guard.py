@@ -42,8 +42,9 @@ def failure(text: str, for_alert: bool = False) -> Exception:
     if for_alert:
         from airflow.exceptions import AirflowException
 
-        # Airflow's own e-mail code catches this class, and then uses its [smtp] settings.
-        bases += (AirflowException,)
+        # Airflow's own e-mail code catches this class, and then uses its [smtp] settings. A DAG processor
+        # that cannot create a callback's bundle exits on anything but a ValueError.
+        bases += (AirflowException, ValueError)
     passing = getattr(sys.modules.get("airflow.sdk.exceptions"), "AirflowSecretsBackendAccessDenied", None)
     if passing is None:
         # These versions tell a task "not found" for any error. It has asked Vault itself, so the database is next.

@@ -74,6 +74,7 @@ export function codeOf({ facts, code }: Survey, values: Json, teams: readonly st
   return {
     teams,
     uses: facts.dags.uses,
+    alerts: facts.dags.alerts,
     launches: facts.dags.launches,
     files: readingCode(code).filter(({ path }) => path.endsWith('.py')),
     dagFolder: textAt(values, ['dags', 'gitSync', 'subPath'])?.replace(/\/$/, ''),

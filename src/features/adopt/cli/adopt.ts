@@ -10,7 +10,7 @@ import { adoptHostCommand, answerJoin } from './host.ts'
 import { askAboutWrites, howToAllowWrites } from './offer-writes.ts'
 import { oldCopiesCommand } from './old-copies.ts'
 import { ask, showProposal } from './prompts.ts'
-import { showAlertConnections, showReaders, showSummary, showVerdict, showServices } from './output.ts'
+import { showReaders, showSummary, showVerdict, showServices } from './output.ts'
 import { showSecrets, showUnmovable, showNames } from './secrets-output.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -48,7 +48,6 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
         if (oldRows.length > 0) screen.print(visible(`Rows to delete from Airflow's database: ${oldRows.join(', ')}`))
         if (proposal.files.length > 0) showServices(proposal, screen)
         showReaders(proposal, screen)
-        showAlertConnections(proposal, screen)
         if (!dryRun) showUnmovable(proposal, screen)
         isShown = true
       },

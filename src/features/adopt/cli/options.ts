@@ -41,7 +41,7 @@ export const ADOPT_OPTIONS = {
   ...KUBECTL,
   '--wired': "Airflow already uses this hub's Vault: leave its settings unchanged",
   '--except <pattern>': {
-    help: 'keep the entries, variables or key files that match this pattern in place',
+    help: 'keep the entries, variables or key files that match this pattern in place, in later runs too',
     repeat: true,
   },
   '--prefer <source>': 'the source to use when two sources have different values',

@@ -123,16 +123,3 @@ export function showReaders({ readers = [] }: Proposal, screen: Screen): void {
   const heading = 'These name a secret that moves, or load its env file. If you run one outside the containers, use:'
   screen.say(visibleLines([heading, ...lines, 'To keep a secret where it is, pass --except NAME.']))
 }
-
-const FOR_ALERTS = /^connection:(.*(?:alert|discord|mail|opsgenie|pagerduty|slack|smtp|teams|telegram).*)/i
-
-/** Guesses from the IDs which of the new connections send alerts. */
-export function showAlertConnections({ vault }: Proposal, screen: Screen): void {
-  const ids = [...new Set(vault)].flatMap((address) => FOR_ALERTS.exec(address)?.[1] ?? [])
-  if (ids.length === 0) return
-  screen.say(
-    visible(
-      `! Alerts that use ${someOf(ids)} will be lost while Vault is down. To prevent that, keep each in an AIRFLOW_CONN_ variable, and pass --except ID.`,
-    ),
-  )
-}

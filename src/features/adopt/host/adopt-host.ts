@@ -3,10 +3,10 @@
  *
  * Invariant: it changes no file, connects nothing, and issues no login.
  */
-import { fingerprintKey } from '../../../base/sensitive/index.ts'
+import { fingerprintKey, visible } from '../../../base/sensitive/index.ts'
 import { findAirflowPython } from '../../../core/runtime/find-python.ts'
 import { type OperationOptions, silent, warn } from '../../../core/runtime/observer.ts'
-import { type EnvironmentOptions, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { type EnvironmentOptions, HUB_FILE, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import {
   type Comparison,
@@ -92,7 +92,16 @@ export async function adoptHost(clone: Unconnected, options: HostOptions): Promi
   const today = await readHost(clone, open, { key, names, withData: true }, options)
   for (const { message, hint } of today.gaps) warn(observer, `not read: ${message}`, hint)
   const uses = rowUsesOf(await gatherFacts(projectFiles(project.folder, project.env.all())))
-  const kept = keptValues(today.values, { hub: open.hub, inVault: names, uses, except: options.except ?? [] })
+  const recorded = open.hub.adoptExcept ?? []
+  const unrecorded = options.except?.filter((one) => !recorded.includes(one)) ?? []
+  if (unrecorded.length > 0)
+    warn(
+      observer,
+      '--except holds only for this run, because adopt changes no file on a host',
+      `on your own machine, add ${visible(unrecorded.join(', '))} to adopt_except in ${HUB_FILE}`,
+    )
+  const except = [...recorded, ...unrecorded]
+  const kept = keptValues(today.values, { hub: open.hub, inVault: names, uses, except })
   const into = openImportHub(where, silent, [])
   const fresh = placeInProjects(project, open, into, kept.undeclared)
   warnOfWriters(uses, [...names, ...fresh.writes.map(({ name }) => name)], open, observer)
@@ -121,7 +130,7 @@ export async function adoptHost(clone: Unconnected, options: HostOptions): Promi
       rows: kept.rows,
       lines: overrideLines(open.hub, environment, entriesOf(fresh.writes.filter(isWritten))),
       missing: after.filter((one) => one.digests === undefined && !onHost.has(nameOf(one))),
-      envLines: envLinesOf(project, after),
+      envLines: envLinesOf(project, after, except),
       mayWrite: isWritingUndecided(open),
       comparison: compareValues(today, after),
     }

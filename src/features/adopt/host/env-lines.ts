@@ -5,6 +5,7 @@ import { REVOKED, type VaultValue } from '../../../core/switch-over/compare.ts'
 import { variableOf } from '../../../core/switch-over/in-variables.ts'
 import { composeVariables, envFilesOf } from '../clone/clone-files.ts'
 import type { Project } from '../project/project.ts'
+import { isExcepted } from './model/kept-values.ts'
 
 export interface EnvLines {
   readonly file: string
@@ -14,9 +15,11 @@ export interface EnvLines {
   readonly needed: readonly string[]
 }
 
-export function envLinesOf(project: Project, inVault: readonly VaultValue[]): EnvLines[] {
+export function envLinesOf(project: Project, inVault: readonly VaultValue[], except: readonly string[]): EnvLines[] {
   const containers = project.containers()
-  const stored = inVault.filter(({ digests }) => digests !== undefined && digests !== REVOKED)
+  const stored = inVault.filter(
+    (one) => one.digests !== undefined && one.digests !== REVOKED && !isExcepted(one, except),
+  )
   const delivered = new Set(stored.map((one) => `${one.service ?? ''} ${variableOf(one)}`))
   const names = new Set(stored.map(variableOf))
   // What the moved compose lines were built from, unless Vault lacks one of their values.

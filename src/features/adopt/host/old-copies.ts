@@ -62,12 +62,13 @@ export async function findOldCopies(project: Project, options: OldCopiesOptions)
       return stored
     },
   })
-  const lines = envLinesOf(project, inVault)
+  const except = [...(hub.hub.adoptExcept ?? []), ...(options.except ?? [])]
+  const lines = envLinesOf(project, inVault, except)
   const database = await readProjectDatabase(project, options, { skips: false, isInstalled: false })
   if (!isComposeServer(database, project))
     return { lines, rows: [], outcome: undefined, unread: database.state === 'unread' ? database.why : undefined }
   const uses = rowUsesOf(await gatherFacts(projectFiles(project.folder, project.env.all())))
-  const old = oldRows(database.reading.found, hub.hub.entries, options.except)
+  const old = oldRows(database.reading.found, hub.hub.entries, except)
   const rows = old.filter((row) => whyRowIsUsed(uses, row) === undefined)
   for (const text of keptRowTexts(old, (row) => whyRowIsUsed(uses, row))) warn(observer, text)
   const isOrdered = rows.length > 0 && (await options.approveRows(rows.map(({ id }) => id)))

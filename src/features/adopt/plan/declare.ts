@@ -17,9 +17,10 @@ import { type MoveRecord, withMoveRecord, SERVICES_FLAG } from '../model/move-re
 import type { Project } from '../project/project.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
 import type { UndefinedEntry } from '../survey/undefined-ids.ts'
+import { withChoices } from './record-choices.ts'
 import { ENV_FILES } from '../project/compose-env.ts'
 
-interface Declaring extends ChartOptions, Pick<SurveyOptions, 'provider'> {
+interface Declaring extends ChartOptions, Pick<SurveyOptions, 'provider' | 'except'> {
   readonly connection: Connection | undefined
   readonly entries: readonly ImportedEntry[]
   readonly missing: readonly UndefinedEntry[]
@@ -56,6 +57,7 @@ export function declare(project: Project, survey: Survey, options: Declaring): D
       wired = withAccounts(project, release, corrected, declared.reopen(corrected), options)
       if (options.allowsWrites === true) wired = withEnvironment(wired, [options.environment, 'airflow_writes'], 'all')
     })
+  wired = withChoices(wired, declared.hub.hub, survey, options)
   const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
   project.draft.write(HUB_FILE, text)
   if (release !== undefined) {

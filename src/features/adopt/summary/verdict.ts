@@ -36,6 +36,7 @@ import { append } from '../../../base/collections/groups.ts'
 import type { Difference } from '../model/observed.ts'
 import type { SecretCount } from '../model/secret-count.ts'
 import { keyItems } from './key-items.ts'
+import { alertItems } from '../plan/record-choices.ts'
 import { oldValueItems } from '../plan/old-values.ts'
 import { usesKubectl } from '../survey/survey.ts'
 import { keepsOwnLogin } from '../../../hub/index.ts'
@@ -63,7 +64,9 @@ export function verdictOf(planned: Planned, outcome: Outcome, options: PlanOptio
     ...declarationNotes(planned),
     ...(inPlace?.keepsLogin === true ? keptLoginNotes(planned, inPlace) : adoptionItems(planned, outcome, options)),
   ]
-  const again = repeated(items, options)
+  // Only a run that changes no file leaves its exceptions unrecorded.
+  const recorded = planned.isFirst || options.dryRun === true ? planned.survey.early.hub.adoptExcept : options.except
+  const again = repeated(items, { ...options, except: options.except?.filter((one) => !recorded?.includes(one)) ?? [] })
   const steps = (wanted: Item[0]): Step[] =>
     items.flatMap(([list, kind, text, ...commands]) =>
       list === wanted ? { kind, text, commands: commands.map(again) } : [],
@@ -89,7 +92,7 @@ function adoptionItems(planned: Planned, { secrets, proof, rows }: Outcome, opti
   const own = [wiring, database, values, sources, defects, undefinedValues, sideEffects, keyItems, oldValueItems]
     .flatMap((part) => [...part(planned, options)])
     .concat([...remainingRows(planned, options, rows), ...verificationItems(proof, planned)])
-    .concat([...secretItems(planned, secrets, options)])
+    .concat([...secretItems(planned, secrets, options), ...alertItems(planned, options)])
   const all = withManagedSteps(own, planned, options)
   return planned.isFirst ? all.map((item) => inFirstAdoption(item, planned)) : all
 }
@@ -281,7 +284,7 @@ function* values(
 ): Generator<Item> {
   const { except = [], skip = [] } = options
   if (skip.includes('secrets')) return
-  if (except.length > 0) yield ['notes', 'skipped', `Excluded by --except: ${someOf(except)}`]
+  if (except.length > 0) yield ['notes', 'skipped', `Excluded by adopt_except in plenum.yaml: ${someOf(except)}`]
   const wanted = held.filter(
     ({ kind, id }) => kind === 'environment' || isSelected([id, id.toUpperCase()], kind, { only: [], except }),
   )

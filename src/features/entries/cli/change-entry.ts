@@ -8,6 +8,7 @@
  */
 import { warnOfComposeUses } from '../../../core/entries/outside-vault.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
+import { addAlertConnection } from '../add-alert.ts'
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
 import { addEnvVar } from '../env-var.ts'
@@ -17,7 +18,7 @@ import { type EntryRestored, restoreEntry } from '../restore.ts'
 import type { ChangeOptions, EntryChanged, EntryReview } from '../../../core/entries/review.ts'
 import { setField } from '../set.ts'
 import { describeFailure } from '../../../base/findings/failure.ts'
-import { type OpenHub, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { type HubOptions, type OpenHub, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { enterSecret } from './secret-form.ts'
 import { shellQuote } from '../../../airflow/index.ts'
@@ -88,6 +89,14 @@ export function addEnv(options: AddEnvFlags, screen: Screen, name: string): Prom
     const value = (question: string) => memory.once(() => enterValue(question, true, screen, how.signal, fromFile))
     return addEnvVar(hub, { name, project, to, setting, as: asFile ? 'file' : undefined, value }, how)
   })
+}
+
+export async function addAlert(options: HubOptions, screen: Screen, id: string): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const steps = await interruptible((signal) => addAlertConnection(hub, id, { observer: screen, signal }))
+  screen.document({ id, steps })
+  screen.say([`listed ${id} under airflow.alert_connections`, ...steps].join('\n'))
+  return 0
 }
 
 export function addSecret(options: AddSecretFlags, screen: Screen, id: string): Promise<number> {

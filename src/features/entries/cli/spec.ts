@@ -132,6 +132,15 @@ export const ADD_COMMAND = defineCommand({
       run: async (options, screen, { name }) => (await change()).addEnv(options, screen, name),
     }),
     defineCommand({
+      name: 'alert',
+      summary: 'Keep a connection in memory, so that alerts survive an outage',
+      description:
+        'Lists a connection under `airflow.alert_connections` in plenum.yaml. While Vault is unavailable, failure callbacks, notifiers and e-mail then get the copy that Airflow read when it started. Tasks never do.',
+      arguments: { '<id>': 'the connection id (conn_id)' },
+      examples: ['plenum add alert smtp_default'],
+      run: async (options, screen, { id }) => (await change()).addAlert(options, screen, id),
+    }),
+    defineCommand({
       name: 'secret',
       summary: 'Add a service secret',
       description:

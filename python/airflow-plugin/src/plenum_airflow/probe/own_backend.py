@@ -42,6 +42,13 @@ def has_old_option() -> bool:
     )
 
 
+def old_alert_copies() -> list[str]:
+    """The IDs for which a running component keeps another copy than this process has just read."""
+    copies = getattr(sys.modules.get("plenum_airflow.alert_copies"), "copies", {})
+    kept = [(copies.get(place, {}), own) for stamp in read_stamps("plenum_alerts") for place, own in stamp.items()]
+    return sorted({name for now, own in kept for name in now if own.get(name, now[name]) != now[name]})
+
+
 def reloaded_file(backend: Any) -> str | None:
     return getattr(getattr(backend, "kwargs_file", None), "path", None)
 

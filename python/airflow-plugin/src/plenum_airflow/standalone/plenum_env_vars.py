@@ -21,6 +21,7 @@ from airflow.policies import hookimpl
 
 from plenum_airflow import key_files, stamp
 from plenum_airflow.config import is_health_check, list_beside
+from plenum_airflow.connection_url import WHOLE_URL, connection_url
 from plenum_airflow.masking import mask
 from plenum_airflow.retry import Unavailable, with_retries
 from plenum_airflow.secret_parts import texts_to_mask
@@ -63,6 +64,8 @@ prepared_in: int | None = None
 
 
 def text_at(value: Any, keys: list[str]) -> str | None:
+    if keys == [WHOLE_URL]:
+        return value and connection_url(value)
     for key in keys:
         if isinstance(value, str):
             try:

@@ -9,6 +9,7 @@ import {
   type ValueName,
   type VaultValue,
 } from '../../../../core/switch-over/compare.ts'
+import { variableOf } from '../../../../core/switch-over/in-variables.ts'
 import { envVarDefining, isForAirflow } from '../../../../hub/env-vars.ts'
 import { splitFieldPath } from '../../../../hub/field-path.ts'
 import { type DeclaredEntry, flattenData, type Hub } from '../../../../hub/index.ts'
@@ -57,8 +58,7 @@ export function keptValues(values: readonly CurrentValue[], { hub, inVault, uses
       const [target, digests] = [targets.get(text), stored.get(text)]
       const isLike = (other: CurrentValue['digests'] | undefined): boolean =>
         other !== undefined && changedFields(value.digests, other).length === 0
-      const kind = value.kind === 'env' || value.kind === 'option' ? 'name' : value.kind
-      if (except.some((pattern) => matches(pattern, value.id, kind))) return []
+      if (isExcepted(value, except)) return []
       const rival = others.find((one) => !isLike(one.digests))
       if (rival !== undefined) return { name: value, why: `${value.where} and ${rival.where} have different values` }
       if (digests === REVOKED) return { name: value, why: 'it is revoked in Vault' }
@@ -99,6 +99,13 @@ export function keptValues(values: readonly CurrentValue[], { hub, inVault, uses
       }),
     ],
   }
+}
+
+/** As on a laptop, a pattern may also name the value's environment variable. */
+export function isExcepted(value: ValueName, except: readonly string[]): boolean {
+  const kind = value.kind === 'env' || value.kind === 'option' ? 'name' : value.kind
+  const names = [value.id, value.id.toUpperCase(), variableOf(value)]
+  return except.some((pattern) => names.some((name) => matches(pattern, name, kind)))
 }
 
 /** A variable has only one field. A connection's fields are not written one by one. */

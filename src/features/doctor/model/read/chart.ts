@@ -65,6 +65,19 @@ function readChart(chart: Tree, into: FileFacts): void {
         into.settings.push({ name: settingName(section, option), value, at, source: 'helm', fault })
     }
   }
+  for (const bundle of chart.get('dagProcessor').get('dagBundleConfigList').items) {
+    const kwargs = [...bundle.get('kwargs').entries].filter(([key]) => key.endsWith('conn_id'))
+    const value = JSON.stringify([
+      bundle.get('classpath').text,
+      Object.fromEntries(kwargs.map(([key, one]) => [key, one.text])),
+    ])
+    into.settings.push({
+      name: settingName('dag_processor', 'dag_bundle_config_list'),
+      value,
+      at: bundle.at,
+      source: 'helm',
+    })
+  }
   const image = chart.get('images').get('airflow')
   const repository = image.get('repository').text || chart.get('defaultAirflowRepository').text || 'apache/airflow'
   const tag = [image.get('tag'), chart.get('defaultAirflowTag'), chart.get('airflowVersion')].find(

@@ -1,0 +1,147 @@
+"""
+Keeps a copy of each connection that an alert or a DAG bundle needs during an outage.
+
+Invariants: the copies are in memory, and not in `AIRFLOW_CONN_*`, where Airflow would find one after its entry has been
+removed. Reading them never fails a process, and holds it up for one short timeout at most.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import os
+import sys
+import time
+from contextlib import suppress
+from typing import Any
+
+from airflow.providers.hashicorp.secrets.vault import VaultBackend as ProviderBackend
+
+from .client import Client, Denied
+from .config import is_health_check, list_beside, setting
+from .retry import PasswordRejected, Unavailable
+from .spellings import other_spelling
+from .stamp import memory_file
+
+# A child that is not a fork, and the probe, read the copies from a memory file. The variable has its path.
+MEMORY_FILE, INHERITED = "plenum_alerts", "PLENUM_ALERT_COPIES"
+# A task that has no copy asks the API server for this prefix and the ID.
+ASKING = "__plenum_alert__"
+TIMEOUT, PAUSE_SECONDS = (2, 3), 30
+
+# By place in Vault, and then by ID. None means that Vault has no such entry for this role.
+copies: dict[str, dict[str, Any]] = {}
+_state: dict[str, Any] = {"next": -math.inf}
+
+
+def keep_copies(backend: Any) -> None:
+    """Reads the copies that this process lacks. It does so again before each fork, until Vault has answered."""
+    if is_health_check():
+        return
+    if "backend" not in _state:
+        _inherit()
+        os.register_at_fork(before=_fill)
+    _state["backend"] = backend
+    _fill()
+
+
+def copy_of(backend: Any, conn_id: str) -> Any:
+    return _connection(backend, conn_id, copies.get(_place(backend), {}).get(conn_id))
+
+
+def from_api_server(conn_id: str) -> Any:
+    """For a task pod or a worker of Airflow 3 that started during the outage."""
+    runner = sys.modules.get("airflow.sdk.execution_time.task_runner")
+    module = sys.modules.get("airflow.sdk.execution_time.secrets.execution_api")
+    if module is None or getattr(runner, "SUPERVISOR_COMMS", None) is None or conn_id not in _wanted():
+        return None
+    found = module.ExecutionAPISecretsBackend().get_connection(ASKING + conn_id)
+    if found is not None:
+        found.conn_id = conn_id
+    return found
+
+
+def answer_task(backend: Any, asked: str) -> Any:
+    """Any task can ask, so Vault's answer comes first."""
+    conn_id = asked[len(ASKING) :]
+    if conn_id not in _wanted():
+        return None
+    try:
+        return _connection(backend, conn_id, _read(backend, [conn_id])[conn_id])
+    except Unavailable:
+        return copy_of(backend, conn_id)
+
+
+def _wanted() -> list[str]:
+    """A copy of the package has the list as a file, and the wheel as a setting."""
+    try:
+        listed = list_beside(__file__, "alert_connections.json").read_text(encoding="utf-8")
+    except FileNotFoundError:
+        listed = setting("plenum", "alert_connections")
+    ids: list[str] = json.loads(listed or "[]")
+    # Production's bundles are often in no file that adopt sees.
+    for bundle in json.loads(setting("dag_processor", "dag_bundle_config_list") or "[]"):
+        given = [value for key, value in bundle.get("kwargs", {}).items() if key.endswith("conn_id") and value]
+        ids += given or (["git_default"] if bundle["classpath"].endswith(".GitDagBundle") else [])
+    # Airflow keeps this one in memory itself. The copy lets the probe tell that it is outdated.
+    return [*ids, *filter(None, [setting("logging", "remote_log_conn_id")])]
+
+
+def _fill() -> None:
+    if time.monotonic() < _state["next"]:
+        return
+    backend = _state["backend"]
+    try:
+        missing = [one for one in _wanted() if one not in copies.get(_place(backend), {})]
+        if not missing:
+            return
+        found = _read(backend, missing)
+    except Exception as error:  # noqa: BLE001 - Airflow must start.
+        # More attempts with a wrong password would lock the user out.
+        _state["next"] = math.inf if isinstance(error, PasswordRejected) else time.monotonic() + PAUSE_SECONDS
+        # The text of any other error may quote a response.
+        why = error if isinstance(error, Unavailable) else type(error).__name__
+        if not _state.get("has_warned"):
+            sys.stderr.write(f"plenum: this process has no copy of the alerts' connections yet: {why}\n")
+        _state["has_warned"] = True
+        return
+    copies.setdefault(_place(backend), {}).update(found)
+    # A sandbox may forbid memory files. A child then reads Vault itself.
+    with suppress(OSError):
+        descriptor = memory_file(MEMORY_FILE)
+        if descriptor is not None:
+            os.write(descriptor, json.dumps(copies).encode())
+            os.environ[INHERITED] = f"/proc/{os.getpid()}/fd/{descriptor}"
+
+
+def _inherit() -> None:
+    path = os.environ.get(INHERITED, "")
+    # The ancestor may have exited, or belong to another user.
+    with suppress(OSError):
+        if os.readlink(path).startswith("/memfd:" + MEMORY_FILE):
+            with open(path, "rb") as file:
+                copies.update(json.load(file))
+
+
+def _place(backend: Any) -> str:
+    return repr([*map(backend._kwargs.get, ("url", "namespace", "mount_point", "connections_path"))])
+
+
+def _read(backend: Any, ids: list[str]) -> dict[str, Any]:
+    """Uses none of Airflow's models, which cannot be imported while Airflow loads its configuration."""
+    backend._reload()
+    client = Client(ProviderBackend(**{**backend._kwargs, "timeout": TIMEOUT}).vault_client)
+    given = backend.connections_path or []
+    folders = [given] if isinstance(given, str) else given
+
+    def read(conn_id: str) -> Any:
+        names = filter(None, (conn_id, other_spelling("connection", conn_id)))
+        with suppress(Denied):
+            found = (client.get_secret(f"{folder}/{name}") for name in names for folder in folders)
+            return next(filter(None, found), None)
+
+    return {conn_id: read(conn_id) for conn_id in ids}
+
+
+def _connection(backend: Any, conn_id: str, data: Any) -> Any:
+    return data and backend.deserialize_connection(conn_id, data.get("conn_uri") or json.dumps(data))
