@@ -77,7 +77,7 @@ def _guarded(kind: str) -> Callable[..., Any]:
                 return self._alert_connection(text, name, *args, **kwargs)
             raise failure(f"{text}. Run `plenum verify`") from None
         if kind == "variable" and found is not None:
-            check_task_write(name, found)
+            check_task_write(str(name), found)
         return found
 
     return look_up

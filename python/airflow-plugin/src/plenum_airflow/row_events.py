@@ -74,7 +74,7 @@ def _check_changed_row(mapper: Any, connection: Any, target: Any) -> None:
 @event.listens_for(Session, "do_orm_execute")  # type: ignore[untyped-decorator]
 def _check_statement(state: Any) -> None:
     """`Variable.delete` sends a statement instead of an object, and so does `Variable.set` in newer versions."""
-    table = getattr(state.statement, "table", None)
+    table: Any = getattr(state.statement, "table", None)
     if getattr(table, "name", None) != "variable" or not _is_watched(table, bind := state.session.get_bind()):
         return
     if state.is_insert:
