@@ -1,7 +1,5 @@
 /** Airflow 3's API server answers a task's lookups that Vault does not have, so it too must get an answer or fail. */
-import { once } from 'node:events'
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { delimiter, dirname, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { environmentOf, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
@@ -71,9 +69,7 @@ it('fails only the tasks that need an API server that is cut off from Vault', { 
   scheduler = startScheduler({ ...base, ...shared, AIRFLOW__API_AUTH__JWT_SECRET: signing.value })
   writeFileSync(copy, JSON.stringify(working))
   expect(await outcomes('edge')).toEqual(RIGHT)
-  const silent = createServer((socket) => socket.resume()).listen(0, '127.0.0.1')
-  await once(silent, 'listening')
-  onTestFinished(() => void silent.close())
-  writeFileSync(copy, JSON.stringify({ ...working, url: `http://127.0.0.1:${silent.address().port}` }))
+  hub.signal('SIGSTOP')
+  onTestFinished(() => void hub.signal('SIGCONT'))
   expect(await outcomes('edge_hanging')).toEqual({ variable: 'failed', row: 'failed' })
 })

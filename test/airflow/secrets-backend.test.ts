@@ -300,6 +300,8 @@ sys.exit(subprocess.call([sys.executable, sys.argv[2]]))`
     const { status, out, errors } = await clone.plenum(
       [
         'run',
+        '--hub',
+        clone.folder,
         '--trust',
         '--',
         'sh',

@@ -51,5 +51,6 @@ export async function startSealableVault(server: keyof typeof PROGRAMS, folder: 
   await unseal()
   const certificate = tls?.certificate.toString()
   const seal = () => api('sys/seal', {})
-  return { address, port, token, key, certificate, api, start, unseal, seal, stop: () => child.stop() }
+  const signal = (name: 'SIGSTOP' | 'SIGCONT') => child.process.kill(name)
+  return { address, port, token, key, certificate, api, start, unseal, seal, signal, stop: () => child.stop() }
 }

@@ -2,20 +2,20 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { expectAgreement, expectNoVerdictYet } from './agreement.helper.ts'
 import type { SetUp } from './driver.helper.ts'
-import { PROMISES } from './promises.helper.ts'
+import { promisesOf } from './promises.helper.ts'
 import { type Task, Trial } from './trial.helper.ts'
 
 const TIMEOUT = 1_800_000
 
 /** `obstacle` is the reason why the set-up cannot run on this machine. */
-export function testContract({ prepare, notKept, isLaptop }: SetUp, obstacle?: string): void {
+export function testContract(setUp: SetUp, obstacle?: string): void {
   const cleanUps: (() => unknown)[] = []
   let trial: Trial
   let first: Task
 
   beforeAll(async () => {
     if (obstacle !== undefined) return
-    trial = new Trial(await prepare((one) => void cleanUps.unshift(one)))
+    trial = new Trial(setUp, await setUp.prepare((one) => void cleanUps.unshift(one)))
     await trial.start()
     first = await trial.task()
   }, TIMEOUT)
@@ -32,12 +32,10 @@ export function testContract({ prepare, notKept, isLaptop }: SetUp, obstacle?: s
     await expectAgreement(trial, first)
   })
 
-  const promises = Object.entries(PROMISES).filter(([, one]) => !(isLaptop && one.needsProduction))
-  for (const [name, { title, judge }] of promises)
-    it(`${name in notKept ? 'Not yet: ' : ''}${title}`, { timeout: TIMEOUT }, async ({ skip }) => {
+  for (const { title, judge } of promisesOf(setUp))
+    it(title, { timeout: TIMEOUT }, async ({ skip }) => {
       skip(obstacle !== undefined, obstacle)
       const [actual, promised] = await judge(trial, first)
-      if (name in notKept) expect(actual, 'The promise is kept, so remove its mark').not.toEqual(promised)
-      else expect(actual).toEqual(promised)
+      expect(actual).toEqual(promised)
     })
 }

@@ -36,6 +36,11 @@ def delete_key_file():
     return "deleted"
 
 
+def write(key):
+    Variable.set(key, "tuesday")
+    return "set"
+
+
 def look(conf, var):
     lookups = {
         "connection": lambda: BaseHook.get_connection("shop").password,
@@ -46,6 +51,10 @@ def look(conf, var):
         "login": log_in,
         "pager": lambda: BaseHook.get_connection("pager").host,
         "saved": lambda: BaseHook.get_connection("saved").password,
+        "written": lambda: BaseHook.get_connection("written").password,
+        "own_write": lambda: write("cursor"),
+        "hidden_write": lambda: write(conf["hidden"]),
+        "cursor": lambda: Variable.get("cursor"),
         "ledger": lambda: BaseHook.get_connection("ledger").password,
         "archive": lambda: BaseHook.get_connection("archive").password,
         "use_mocks": lambda: Variable.get("use_mocks"),

@@ -7,16 +7,16 @@ import { run } from '../../../src/base/system/run.ts'
 import { PLENUM_IN_SHELL, type Ran } from '../../support/plenum.helper.ts'
 import { startSealableVault } from '../../support/sealable-vault.helper.ts'
 import type { Outside } from './outside.helper.ts'
-import type { PromiseName } from './promises.helper.ts'
 import type { SwitchOver } from './switch-over.helper.ts'
 
 export interface SetUp {
   /** Its column in docs/reference/compatibility.md. */
   readonly name: string
-  /** The promises that it does not keep yet, each with what happens instead. The contract fails if one is kept. */
-  readonly notKept: Partial<Record<PromiseName, string>>
   /** True where Airflow runs on the laptop itself, so that there is no other Airflow to switch over. */
   readonly isLaptop?: boolean
+  readonly isAirflow2?: boolean
+  /** True if the entries belong to an isolated team, so that only its tasks get them. */
+  readonly hasTeams?: boolean
   /** Creates a hub without entries. */
   prepare(this: void, later: Later): Promise<Driver>
 }
@@ -26,7 +26,6 @@ export type Later = (cleanUp: () => unknown) => void
 
 export interface Driver {
   readonly outside: Outside
-  readonly isAirflow2?: boolean
   /** Runs a script in the hub's folder, where `plenum` addresses the environment that Airflow reads. */
   readonly shell: Shell
   /** Set if Airflow is already running, without Plenum and with `OWN_ENVIRONMENT`. */
@@ -44,8 +43,8 @@ export interface Driver {
   readonly verifyFlags?: string
   /** True if each task starts a new Airflow, which reads its environment variables anew, or exits if it cannot. */
   readonly hasTaskPods?: boolean
-  /** True if the entries belong to an isolated team, so that only its tasks get them. */
-  readonly hasTeams?: boolean
+  /** Takes the guide's steps after `airflow_writes` was applied. On a laptop, saving is on from the start. */
+  deliverWriter?(): Promise<unknown>
   /** For an Airflow that `verify` cannot reach: has it report its lookups now. */
   report?(): Promise<unknown>
 }
@@ -84,7 +83,7 @@ export async function newProductionHub(later: Later, server: 'vault' | 'openbao'
 export const emptyHub = (address: string, airflow = {}) => ({
   version: 1,
   hub: 'quay',
-  airflow: { version: '3.4', provider: '4.8', ...airflow },
+  airflow: { version: '3.4', provider: '4.8', backend: 'plenum', ...airflow },
   environments: { prod: { vault: { address, ca_cert: 'vault.pem' } } },
   projects: { main: { connections: {} } },
 })
@@ -121,6 +120,7 @@ const BUNDLES = [
   { name: 'repo', classpath: 'repo_bundle.RepoBundle', kwargs: {} },
 ]
 
+/** Airflow's own settings. A driver sets none of Plenum's that its guide does not name. */
 export const SETTINGS: Record<string, string> = {
   AIRFLOW__CORE__LOAD_EXAMPLES: 'false',
   AIRFLOW__CORE__SIMPLE_AUTH_MANAGER_ALL_ADMINS: 'true',
@@ -130,6 +130,5 @@ export const SETTINGS: Record<string, string> = {
   AIRFLOW__CORE__PARALLELISM: '1',
   AIRFLOW__DAG_PROCESSOR__DAG_FILE_PROCESSOR_TIMEOUT: '300',
   AIRFLOW__DAG_PROCESSOR__PARSING_PROCESSES: '1',
-  AIRFLOW__PLENUM__RETRY_SECONDS: '2',
   AIRFLOW__WORKERS__EXECUTION_API_TIMEOUT: '120',
 }

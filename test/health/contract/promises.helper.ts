@@ -4,17 +4,19 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { expect } from 'vitest'
 import { waitUntil } from '../../../src/base/system/wait-until.ts'
 import { expectAgreement } from './agreement.helper.ts'
+import type { SetUp } from './driver.helper.ts'
+import { editOnPages } from './pages.helper.ts'
 import { OWN_VALUES } from './switch-over.helper.ts'
 import { type Lookup, LOOKUPS, newSecret, type Task, type Trial } from './trial.helper.ts'
 
-/** A promise is kept if the two are equal. A set-up's mark excuses nothing else, such as a check that disagrees. */
+/** A promise is kept if the two are equal. */
 type Outcome = readonly [actual: unknown, promised: unknown]
 
 interface Promised {
   /** Its row in docs/reference/compatibility.md. */
   readonly title: string
-  /** True if it does not apply to a laptop's own Airflow. */
-  readonly needsProduction?: boolean
+  /** Default: every set-up. */
+  appliesTo?(this: void, setUp: SetUp): boolean
   judge(this: void, trial: Trial, first: Task): Promise<Outcome>
 }
 
@@ -32,7 +34,7 @@ async function checkedTask(trial: Trial): Promise<Task> {
   return task
 }
 
-/** A saved value must be what the next task gets, unless Airflow refused it with a reason that names Vault. */
+/** A saved value must be what the next task gets, unless Airflow refused it with a command to run. */
 async function saved(trial: Trial, name: Lookup, path: string, body: (value: string) => object): Promise<Outcome> {
   const [id] = Object.values(body(''))
   const [got, expected] = [[], []]
@@ -43,11 +45,10 @@ async function saved(trial: Trial, name: Lookup, path: string, body: (value: str
     const value = newSecret()
     const answer = await trial.send(method, to, body(value))
     const reason = await answer.text()
-    // Without the view of Vault, an entry that has no row cannot be edited.
-    expect(
-      answer.ok || /Vault|plenum\.yaml/.test(reason) || (method === 'PATCH' && answer.status === 404),
-      reason,
-    ).toBe(true)
+    // Airflow 2 knows only its rows.
+    expect(answer.ok || reason.includes('`plenum ') || (trial.setUp.isAirflow2 && answer.status === 404), reason).toBe(
+      true,
+    )
     got.push((await trial.task([name])).got[name])
     expected.push(answer.ok ? value : trial.values[name])
     if (got.at(-1) === value) trial.values[name] = value
@@ -56,12 +57,14 @@ async function saved(trial: Trial, name: Lookup, path: string, body: (value: str
   return [got, expected]
 }
 
+const [SAVED, REFUSED] = ['saved, and the task gets the new value', 'refused, and the task gets the old value']
+
 const ALERTS = ['DAG callback', 'callback', 'e-mail', 'notifier']
 
 export const PROMISES = {
   switchOver: {
     title: 'Switching over keeps every value',
-    needsProduction: true,
+    appliesTo: ({ isLaptop }) => !isLaptop,
     async judge({ switched: { before, stopped, after } }) {
       expect(before).toEqual(OWN_VALUES)
       const named = ['connection ledger', 'variable use_mocks'].filter((name) =>
@@ -113,7 +116,7 @@ export const PROMISES = {
       await trial.run(`printf ${trial.values.env} | plenum set FEED_TOKEN --yes
         printf ${trial.values.file} | plenum set BUCKET_KEY_FILE --yes`)
       const names = ['env', 'file']
-      if (trial.driver.hasTaskPods && !trial.driver.hasTeams) {
+      if (trial.driver.hasTaskPods && !trial.setUp.hasTeams) {
         // The next task has the new values, but the DAG processor does not.
         expect(only((await trial.task()).got, names)).toEqual(only(trial.values, names))
         expect(await trial.verify()).toMatch(/has an old value.*FEED_TOKEN/)
@@ -167,7 +170,7 @@ export const PROMISES = {
       const names = LOOKUPS.filter((name) => first.got[name] !== 'error')
       const { got } = await trial.task(names)
       const hasBundle =
-        trial.driver.isAirflow2 ||
+        trial.setUp.isAirflow2 ||
         (await waitUntil({ waitMs: 90_000, intervalMs: 1000 }, () => trial.isParsed('bundled', since)))
       return [
         { ...got, hasBundle },
@@ -206,6 +209,40 @@ export const PROMISES = {
     title: "A variable that is saved in Airflow's UI takes effect, or is refused",
     judge: (trial) => saved(trial, 'variable', 'variables', (value) => ({ key: 'till_token', value })),
   },
+  taskWrite: {
+    title: "A task's `Variable.set` takes effect, or fails the task",
+    async judge(trial) {
+      const { state, got } = await trial.task(['own_write', 'hidden_write'])
+      const after = await trial.task(['variable', 'cursor'])
+      await trial.deleteRows()
+      return [
+        [state, got, after.got],
+        ['failed', { own_write: 'set', hidden_write: 'error' }, { variable: trial.values.variable, cursor: 'tuesday' }],
+      ]
+    },
+  },
+  readOnly: {
+    title: "Without `airflow_writes`, Airflow's pages show Vault and refuse an edit",
+    appliesTo: ({ isLaptop, isAirflow2 }) => !isLaptop && !isAirflow2,
+    judge: async (trial) => [await editOnPages(trial, 'read-only'), [REFUSED, REFUSED]],
+  },
+  saving: {
+    title: "With `airflow_writes`, an edit on Airflow's pages reaches the next task",
+    appliesTo: ({ hasTeams }) => !hasTeams,
+    async judge(trial) {
+      await trial.allowSaving()
+      if (!trial.setUp.isAirflow2) {
+        const edits = await editOnPages(trial, 'saving')
+        await checkedTask(trial)
+        return [edits, [SAVED, SAVED]]
+      }
+      const password = newSecret()
+      await trial.send('POST', 'connections', { connection_id: 'written', conn_type: 'http', password })
+      // Only Vault can now have it.
+      await trial.deleteRows()
+      return [(await trial.task(['written'])).got, { written: password }]
+    },
+  },
   revoked: {
     title: 'A revoked entry fails the task',
     judge: (trial) =>
@@ -230,4 +267,5 @@ export const PROMISES = {
   },
 } satisfies Record<string, Promised>
 
-export type PromiseName = keyof typeof PROMISES
+export const promisesOf = (setUp: SetUp): Promised[] =>
+  Object.values<Promised>(PROMISES).filter(({ appliesTo }) => appliesTo?.(setUp) ?? true)

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto'
 import { expect, vi } from 'vitest'
 import { parseDocument } from 'yaml'
-import { type Driver, put, succeed } from './driver.helper.ts'
+import { type Driver, put, type SetUp, succeed } from './driver.helper.ts'
 import { type Switched, switchOver } from './switch-over.helper.ts'
 
 /** The lookups of dags.py that ask for an entry, each with its subject in the results of `verify`. */
@@ -31,11 +31,13 @@ export const newSecret = (): string => `canary-${randomBytes(12).toString('hex')
 export class Trial {
   /** What was stored last. */
   readonly values = Object.fromEntries(LOOKUPS.map((name) => [name, newSecret()])) as Record<Lookup, string>
+  readonly setUp: SetUp
   readonly driver: Driver
   switched: Switched | undefined
   #api: { readonly base: string; readonly headers: Record<string, string> }
 
-  constructor(driver: Driver) {
+  constructor(setUp: SetUp, driver: Driver) {
+    this.setUp = setUp
     this.driver = driver
   }
 
@@ -84,7 +86,7 @@ export class Trial {
   async awaitAirflow(since: number): Promise<void> {
     await this.#eventually(async () => {
       const address = await this.driver.apiAddress()
-      const token = this.driver.isAirflow2 ? '' : (await (await fetch(`${address}/auth/token`)).json()).access_token
+      const token = this.setUp.isAirflow2 ? '' : (await (await fetch(`${address}/auth/token`)).json()).access_token
       this.#api = token
         ? { base: `${address}/api/v2`, headers: { authorization: `Bearer ${token}` } }
         : { base: `${address}/api/v1`, headers: {} }
@@ -102,6 +104,14 @@ export class Trial {
     await this.awaitAirflow(Date.now())
   }
 
+  async allowSaving(): Promise<void> {
+    if (this.setUp.isLaptop) return
+    await this.edit((hub) => hub.setIn(['environments', 'prod', 'airflow_writes'], 'all'))
+    await this.run('plenum apply --yes')
+    await this.driver.deliverWriter()
+    await this.awaitAirflow(Date.now())
+  }
+
   /** Calls the REST API, as Airflow's UI does. */
   send(method: string, path: string, body?: object): Promise<Response> {
     const headers = { ...this.#api.headers, 'content-type': 'application/json', connection: 'close' }
@@ -112,8 +122,8 @@ export class Trial {
   async task(wanted: readonly string[] = LOOKUPS, dag = 'quiet'): Promise<Task> {
     const { host, ports, reports } = this.driver.outside
     const id = `run-${randomBytes(4).toString('hex')}`
-    const conf = { id, wanted, address: `http://${host}:${ports.http}` }
-    const date = this.driver.isAirflow2 ? {} : { logical_date: null }
+    const conf = { id, wanted, hidden: 'till_token', address: `http://${host}:${ports.http}` }
+    const date = this.setUp.isAirflow2 ? {} : { logical_date: null }
     const created = await this.send('POST', `dags/${dag}/dagRuns`, { dag_run_id: id, conf, ...date })
     expect(created.status, await created.text()).toBe(200)
     const path = `dags/${dag}/dagRuns/${id}/taskInstances/look`

@@ -45,7 +45,6 @@ export const SHAPES: Record<string, Shape> = {
 }
 
 const SIMPLE_AUTH = 'airflow.api_fastapi.auth.managers.simple.simple_auth_manager.SimpleAuthManager'
-const IGNORED = 'the row is saved, and ignored'
 
 /** Secrets that only the cluster has. An operator would update the one with an owner. */
 const BY_HAND = `k create secret generic by-hand --from-literal key=Hand-7Hq2xP --from-literal uri=http://u:Uri-7Hq2xP@hand.example --save-config
@@ -67,9 +66,8 @@ print(*(os.environ[f"{one}_API_KEY"] for one in ("HAND", "WHOLE", "OWNED")), Con
 
 export const chartInPods = (shape: Shape): SetUp => ({
   name: 'Helm chart',
-  notKept: shape.hasTeams
-    ? { savedConnection: IGNORED, savedVariable: IGNORED, revoked: 'the task gets an old row' }
-    : {},
+  isAirflow2: shape.isAirflow2,
+  hasTeams: shape.hasTeams,
   async prepare(later) {
     const { isCelery, hasTeams, isAirflow2, isArgo } = shape
     const outside = await startOutside(HOST)
@@ -147,7 +145,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
       : `helm upgrade --install ${chart} --timeout 20m`
     const settle = `k rollout status deployment --timeout=15m
       while k get pods | grep -q Terminating; do sleep 2; done`
-    const airflow = { backend: 'plenum', ...(isAirflow2 && { version: '2.11', provider: '4.7' }) }
+    const airflow = isAirflow2 ? { version: '2.11', provider: '4.7' } : {}
     const declared = { ...emptyHub(vault.address, airflow), ...(hasTeams && { teams: 'apart' }) }
     await run(`${putCode('.')}${put('values.yaml', stringify(values))}
       ${hasTeams ? 'mkdir dags/main; mv dags/contract.py dags/main' : ''}
@@ -155,7 +153,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
       ${BY_HAND}
       ${upgrade}; ${settle}
       ${put('plenum.yaml', stringify(declared))}plenum apply --yes`)
-    const adopt = `plenum adopt --yes --allow-dirty --login kubernetes --release airflow --namespace ${namespace} --kubectl --except pager --except smtp_default`
+    const adopt = `plenum adopt --yes --allow-dirty --login kubernetes --release airflow --namespace ${namespace} --kubectl`
     async function declare(keys: string[]): Promise<void> {
       const edited = parseDocument(await run('cat plenum.yaml'))
       edited.setIn(keys, true)
@@ -167,7 +165,6 @@ export const chartInPods = (shape: Shape): SetUp => ({
       return shell(adopt)
     }
     async function launch(): Promise<void> {
-      if (!hasTeams) await declare(['environments', 'prod', 'airflow_writes'])
       await run(`${adopt}; ${upgrade}; ${settle}`)
       const said = await run(`${adopt} --remove-old 2>&1`)
       await run(`${upgrade}; ${settle}`)
@@ -188,13 +185,12 @@ export const chartInPods = (shape: Shape): SetUp => ({
     return {
       outside,
       shell,
-      isAirflow2,
       hasTaskPods: !isCelery,
-      hasTeams,
       databases: outside.databases,
       switchOver: { connect, keep: () => shell(`${adopt} --overwrite`) },
       verifyFlags: '--kubectl',
       launch,
+      deliverWriter: () => run(`${adopt}; ${upgrade}; ${settle}`),
       restart: () =>
         run(`k delete pods -l 'component in (${web}, scheduler, dag-processor, worker),!dag_id' --grace-period=3`),
       apiAddress: async () =>

@@ -22,13 +22,12 @@ import { startOutside } from '../contract/outside.helper.ts'
 import { OWN_ENVIRONMENT } from '../contract/switch-over.helper.ts'
 
 const AIRFLOW = 'airflow-apiserver airflow-scheduler airflow-dag-processor airflow-worker'
-const ADOPT = 'plenum adopt --yes --except pager --except smtp_default'
+const ADOPT = 'plenum adopt --yes'
 const COMMIT = 'git -c user.name=test -c user.email=test@example.com commit -qm'
 
 export const COMPOSE_WITH_SERVICE: SetUp = {
   name: 'Compose, OpenBao service',
   isLaptop: true,
-  notKept: {},
   async prepare(later) {
     const driver = await newProject(later)
     const { shell, databases } = driver
@@ -44,7 +43,6 @@ export const COMPOSE_WITH_SERVICE: SetUp = {
 
 export const COMPOSE_WITH_REMOTE_VAULT: SetUp = {
   name: 'Compose, external Vault',
-  notKept: {},
   async prepare(later) {
     const folder = mkdtempSync(join(tmpdir(), 'plenum-contract-'))
     later(() => rmSync(folder, { recursive: true }))
@@ -53,7 +51,7 @@ export const COMPOSE_WITH_REMOTE_VAULT: SetUp = {
     const driver = await newProject(later, OWN_ENVIRONMENT)
     const login = `VAULT_ADDR=${vault.address} VAULT_TOKEN=${vault.token}`
     const shell: Shell = (script) => driver.shell(`plenum() { env ${login} plenum -e prod --trust "$@"; }\n${script}`)
-    const prod = `prod: { vault: { address: "${vault.address}", ca_cert: vault.pem }, airflow_writes: true }`
+    const prod = `prod: { vault: { address: "${vault.address}", ca_cert: vault.pem } }`
     // The laptop has its own JWT secret, and its adoption reaches production through git.
     later(() => succeed(driver.shell, 'cd ../laptop-$(basename $PWD) && docker compose down -v -t 0'))
     await succeed(
@@ -62,7 +60,7 @@ export const COMPOSE_WITH_REMOTE_VAULT: SetUp = {
       live=$PWD laptop=../laptop-$(basename $PWD)
       git clone -q . $laptop; mkdir $laptop/config $laptop/logs
       grep -v 'USE_MOCKS\\|PARTNER' .env | sed "s/^JWT_SECRET='/&laptop/" >$laptop/.env
-      cd $laptop; ${ADOPT} --skip proof
+      cd $laptop; ${ADOPT}
       ${put('vault.pem', vault.certificate)}sed -i '/^environments:/a\\  ${prod}' plenum.yaml
       ${login} plenum promote --from dev --to prod --yes --share-secrets --trust
       docker compose down -t 0; git add .; ${COMMIT} adopted
@@ -70,11 +68,19 @@ export const COMPOSE_WITH_REMOTE_VAULT: SetUp = {
     )
     const switchOver = {
       connect: () => shell('plenum up --yes'),
-      keep: () => shell('plenum adopt --overwrite --yes --except pager --except smtp_default'),
+      keep: () => shell('plenum adopt --overwrite --yes'),
       removeOld: () => shell('plenum adopt --remove-rows --yes'),
     }
     const launch = () => succeed(shell, 'plenum up --yes').then(driver.launch)
-    return { ...driver, shell, switchOver, launch, beginOutage: vault.seal, endOutage: vault.unseal }
+    return {
+      ...driver,
+      shell,
+      switchOver,
+      launch,
+      deliverWriter: launch,
+      beginOutage: vault.seal,
+      endOutage: vault.unseal,
+    }
   },
 }
 

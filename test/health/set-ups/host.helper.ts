@@ -27,22 +27,21 @@ ExecStart=/home/airflow/.local/bin/airflow ${component}
 Restart=always
 TimeoutStopSec=5`
 
+/** Gives the API server a user of its own, with access to Airflow's installation, configuration and logs. */
+const OWN_USER = `useradd --create-home --groups $(id -gn airflow) airflow-api
+  chmod g+rx ~airflow; chmod -R g+rwX ~airflow/airflow
+  sed -i 's,^User=.*,User=airflow-api\\nEnvironment=AIRFLOW_HOME=/home/airflow/airflow PYTHONUSERBASE=/home/airflow/.local,' /etc/systemd/system/airflow-api-server.service
+  systemctl daemon-reload`
+
 export const JOINED_HOST: SetUp = {
   name: 'systemd host',
-  notKept: {
-    savedConnection: 'the row is saved, and ignored',
-    savedVariable: 'the row is saved, and ignored',
-  },
   async prepare(later) {
     const site = newSite()
     later(site.remove)
     const outside = await startOutside(site.gateway)
     later(outside.stop)
     const { shell, vault } = await newProductionHub(later, 'openbao', site.gateway)
-    await succeed(
-      shell,
-      `${put('plenum.yaml', stringify(emptyHub(vault.address, { backend: 'plenum' })))}plenum apply --yes`,
-    )
+    await succeed(shell, `${put('plenum.yaml', stringify(emptyHub(vault.address)))}plenum apply --yes`)
 
     const [host] = await site.start({ airflow: [] })
     const settings = envFile({
@@ -67,13 +66,18 @@ export const JOINED_HOST: SetUp = {
         keep: async () =>
           host.attempt(`mkdir /root/quay; cd /root/quay
             ${put('plenum.yaml', await succeed(shell, 'cat plenum.yaml'))}${put('vault.pem', vault.certificate)}
-            VAULT_TOKEN=${vault.token} plenum adopt -e prod --overwrite --yes --trust --except pager --except smtp_default`),
+            VAULT_TOKEN=${vault.token} plenum adopt -e prod --overwrite --yes --trust`),
       },
       async launch() {
         await host.run('plenum credentials join --yes', { stdin: await invitation() })
         await restart()
       },
       restart,
+      async deliverWriter() {
+        await host.run(OWN_USER)
+        await host.run('plenum credentials join --api-user airflow-api --yes', { stdin: await invitation() })
+        await host.run('systemctl restart airflow-api-server')
+      },
       apiAddress: async () => `http://${(await host.run('hostname -i')).stdout.split(/\s/)[0]}:8080`,
       beginOutage: vault.seal,
       endOutage: vault.unseal,

@@ -20,10 +20,7 @@ import { startOutside } from '../contract/outside.helper.ts'
 export const plenumRun = (line: AirflowLine | '3.3'): SetUp => ({
   name: '`plenum run`',
   isLaptop: true,
-  notKept: {
-    savedConnection: 'the row is saved, and ignored',
-    savedVariable: 'the row is saved, and ignored',
-  },
+  isAirflow2: line === '2.11',
   async prepare(later) {
     const outside = await startOutside('127.0.0.1')
     later(outside.stop)
@@ -88,7 +85,6 @@ export const plenumRun = (line: AirflowLine | '3.3'): SetUp => ({
     }
     return {
       outside,
-      isAirflow2,
       shell,
       databases: outside.databases,
       launch: restart,
