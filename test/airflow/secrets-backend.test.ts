@@ -306,7 +306,7 @@ sys.exit(subprocess.call([sys.executable, sys.argv[2]]))`
         '--',
         'sh',
         '-c',
-        '"$0" "$1" <asked',
+        `"$0" "$1" <${clone.folder}/asked`,
         pythonOf(line),
         join(import.meta.dirname, 'evaluate.py'),
       ],

@@ -98,7 +98,7 @@ export const putCode = (home: string): string =>
   `mkdir -p ${home}/dags ${home}/plugins
 ${put(`${home}/dags/contract.py`, source('dags.py'))}${put(`${home}/plugins/repo_bundle.py`, source('repo_bundle.py'))}`
 
-/** The connections of the alerts, which stay in Airflow's environment. */
+/** The connections of the alerts, as an Airflow without Plenum has them. */
 export function alertConnections({ host, ports }: Outside): Record<string, string> {
   return {
     AIRFLOW_CONN_PAGER: `http://${host}:${ports.http}`,

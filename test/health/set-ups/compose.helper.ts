@@ -71,7 +71,7 @@ export const COMPOSE_WITH_REMOTE_VAULT: SetUp = {
       keep: () => shell('plenum adopt --overwrite --yes'),
       removeOld: () => shell('plenum adopt --remove-rows --yes'),
     }
-    const launch = () => succeed(shell, 'plenum up --yes').then(driver.launch)
+    const launch = () => succeed(shell, 'plenum up --yes; sed -i /^AIRFLOW_CONN_/d .env').then(driver.launch)
     return {
       ...driver,
       shell,

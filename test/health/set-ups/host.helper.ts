@@ -69,7 +69,9 @@ export const JOINED_HOST: SetUp = {
             VAULT_TOKEN=${vault.token} plenum adopt -e prod --overwrite --yes --trust`),
       },
       async launch() {
+        await succeed(shell, 'plenum add alert pager; plenum add alert smtp_default; plenum apply --yes')
         await host.run('plenum credentials join --yes', { stdin: await invitation() })
+        await host.run('sed -i /^AIRFLOW_CONN_/d /etc/default/airflow')
         await restart()
       },
       restart,

@@ -26,9 +26,7 @@ export const plenumRun = (line: AirflowLine | '3.3'): SetUp => ({
     later(outside.stop)
     const { cwd, env, shell } = newHub(later, '--trust')
     const [port, isAirflow2] = [String(await freePort()), line === '2.11']
-    const { AIRFLOW_CONN_PAGER } = alertConnections(outside)
     const ofAirflow2 = {
-      AIRFLOW_CONN_PAGER,
       AIRFLOW__SMTP__SMTP_HOST: outside.host,
       AIRFLOW__SMTP__SMTP_PORT: String(outside.ports.smtp),
       AIRFLOW__SMTP__SMTP_STARTTLS: 'false',
@@ -37,7 +35,6 @@ export const plenumRun = (line: AirflowLine | '3.3'): SetUp => ({
       AIRFLOW__WEBSERVER__WORKERS: '1',
     }
     const ofAirflow3 = {
-      ...alertConnections(outside),
       AIRFLOW__API__HOST: '127.0.0.1',
       AIRFLOW__API__PORT: port,
       AIRFLOW__API__BASE_URL: `http://127.0.0.1:${port}`,
@@ -61,6 +58,9 @@ export const plenumRun = (line: AirflowLine | '3.3'): SetUp => ({
     // `plenum run` takes over from a server that stops, so only a sealed one is an outage.
     const headers = { 'X-Vault-Token': await succeed(shell, 'plenum server generate-root') }
     const { key } = JSON.parse(await succeed(shell, `${up} >&2; cat ~/.config/plenum/unseal/*.json`))
+    const { AIRFLOW_CONN_PAGER: pager, AIRFLOW_CONN_SMTP_DEFAULT: smtp_default } = alertConnections(outside)
+    for (const [id, uri] of Object.entries(isAirflow2 ? { pager } : { pager, smtp_default }))
+      await succeed(shell, `printf '${uri}' | plenum add connection ${id} --yes; plenum add alert ${id}`)
     const send = async (path: string, body = {}) => {
       const answer = await fetch(`http://127.0.0.1:${vaultPort}/v1/${path}`, {
         method: 'PUT',
