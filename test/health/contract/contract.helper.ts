@@ -33,6 +33,7 @@ export function testContract(setUp: SetUp, obstacle?: string): void {
   })
 
   for (const { title, judge } of promisesOf(setUp))
+    // oxlint-disable-next-line vitest/valid-title -- it is a string
     it(title, { timeout: TIMEOUT }, async ({ skip }) => {
       skip(obstacle !== undefined, obstacle)
       const [actual, promised] = await judge(trial, first)
