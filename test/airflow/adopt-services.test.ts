@@ -85,14 +85,14 @@ it.each(AIRFLOW_LINES)(
     const folder = project({
       ...SMALL,
       ...UNREAD_DATABASE,
-      'dags/pit.py': dagWith('Variable.get("version"), BaseHook.get_connection("harbour")'),
+      'dags/pit.py': dagWith('Variable.get("pin_password"), BaseHook.get_connection("harbour")'),
     })
     const step = (await adopt(folder, YES)).notes.find(({ kind }) => kind === 'database')
     const home = project({})
     const env = { AIRFLOW_HOME: home, HOME: home, PATH: `${dirname(pythonOf(line))}:${process.env['PATH']}` }
     const fill = inTurn(
       MIGRATE,
-      ['variables', 'set', 'version', '1.10'],
+      ['variables', 'set', 'pin_password', '1.10'],
       ['connections', 'add', 'harbour', '--conn-uri', 'ftp://me:kanary@h'],
     )
     const exports =
@@ -103,7 +103,7 @@ it.each(AIRFLOW_LINES)(
     })
     expect(status, errors).toBe(0)
     expect((await adopt(folder, YES)).adopted).toBe(true)
-    expect(await whileUp(folder, 'show version --reveal value', 'show harbour --reveal password')).toMatch(
+    expect(await whileUp(folder, 'show pin_password --reveal value', 'show harbour --reveal password')).toMatch(
       /^1\.10\s*kanary\s*$/,
     )
   },

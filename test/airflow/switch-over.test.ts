@@ -79,7 +79,8 @@ projects:
   expect(adopted.status, adopted.stderr).toBe(0)
   expect(adopted.stdout + adopted.stderr).not.toContain('canary-')
   expect(adopted.stderr).toContain("other IDs in Airflow's present LocalFilesystemBackend")
-  expect(adopted.stdout.match(/\w+(?=: { external)/g)?.toSorted()).toEqual(['Api_Token', 'old_store', 'page_size'])
+  expect(adopted.stdout.match(/\w+(?=: { external)/g)?.toSorted()).toEqual(['Api_Token', 'old_store'])
+  expect(adopted.stderr).toMatch(/stay in Airflow's database.*page_size/)
   const stored = async (path: string) =>
     (await (await fetch(`${vault.address}/v1/secret/data/${path}`, { headers: { 'X-Vault-Token': token } })).json())
       .data?.data

@@ -138,7 +138,7 @@ services:
   await user.run(`chmod 644 tables.sql; ${COMMIT}; docker compose up -d
     until docker compose exec -T postgres pg_isready -h 127.0.0.1; do sleep 0.2; done
     printf '[core]\\nfernet_key = ${FERNET_KEY}\\n' | docker compose exec -T api-server sh -c 'cat >airflow.cfg'
-    docker compose exec -T postgres psql -U postgres -c "INSERT INTO variable (key, val, is_encrypted) VALUES ('saved', '${token}', true)"
+    docker compose exec -T postgres psql -U postgres -c "INSERT INTO variable (key, val, is_encrypted) VALUES ('saved_token', '${token}', true)"
     plenum adopt --yes --skip proof`)
-  expect(await output('plenum show saved --reveal')).toBe('kanary-row')
+  expect(await output('plenum show saved_token --reveal')).toBe('kanary-row')
 })

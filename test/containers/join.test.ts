@@ -265,7 +265,7 @@ it("keeps the values of an Airflow under systemd in a new hub, with the administ
   await host.run(`${SET_UP}
     plenum logout
     mkdir /srv/hub; sed '/^  shop:/,$c\\  shop: {}' plenum.yaml >/srv/hub/plenum.yaml`)
-  await host.asAirflow('airflow variables set tide low')
+  await host.asAirflow('airflow variables set tide_token low')
   const answers = [
     [/Username/, 'admin\r'],
     [/Password/, 'made-up-admin-password\r'],

@@ -49,7 +49,7 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
   await addConnection('stock')
   expect(await rows()).toBe('stock')
 
-  await user.run(`plenum adopt --yes --remove-rows && ${COMMIT}`)
+  await user.run(`plenum adopt --yes && ${COMMIT}`)
   expect(await rows()).toBe('')
   expect(await password(), 'after adopt').toBe(FIRST)
   expect(await output('docker port $(docker compose ps -q openbao)')).toMatch(/^\S+ -> 127\.0\.0\.1:\d+$/)
@@ -69,22 +69,25 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
 
   await addConnection('later')
   expect(await rows()).toBe('')
-  // Adopt keeps these rows. An edit in Airflow then deletes one, and `set` leaves the other behind.
-  for (const key of ['edited', 'stale']) await send('POST', 'variables', { key, value: FIRST, description: 'pier' })
+  for (const key of ['edited_token', 'stale_token']) await send('POST', 'variables', { key, value: FIRST, description: 'pier' })
   await user.run('plenum adopt --yes')
-  await send('PATCH', 'variables/edited', { key: 'edited', value: SECOND, description: 'pier' })
+  expect(await sql('SELECT key FROM variable')).toBe('')
+  await send('PATCH', 'variables/edited_token', { key: 'edited_token', value: SECOND, description: 'pier' })
   const verified = await output('plenum verify')
   expect(verified).toContain('pages show and edit Vault')
   expect(verified).not.toContain('rows that differ')
   // The undo would keep a plenum.yaml that `add` has edited.
-  await user.run(`printf %s ${SECOND} | plenum set stale --yes
+  await user.run(`printf %s ${SECOND} | plenum set stale_token --yes
     cp plenum.yaml ../${name}.yaml
     printf %s ${SECOND} | plenum add variable added --yes
+    printf %s ${SECOND} | plenum add variable handed --yes
+    plenum remove variable:handed --to-database --yes
     mv ../${name}.yaml plenum.yaml`)
+  expect(await sql('SELECT key FROM variable')).toBe('handed')
   await user.run(`plenum adopt --undo --yes && ${UP}`)
   expect(await output('cat .env')).not.toContain(SECOND)
-  expect(await sql('SELECT key, description FROM variable ORDER BY key')).toBe('added|\nedited|pier\nstale|pier')
-  for (const key of ['added', 'edited', 'stale'])
+  expect(await sql('SELECT key, description FROM variable ORDER BY key')).toBe('added|\nedited_token|pier\nhanded|\nstale_token|pier')
+  for (const key of ['added', 'edited_token', 'handed', 'stale_token'])
     expect(await output(`${INSIDE} airflow variables get ${key}`)).toContain(SECOND)
   expect((await rows()).split('\n').sort()).toEqual(['later', 'stock'])
   expect(await password(`${INSIDE} ${GET.replace('stock', 'later')}`), 'created after adopt').toBe(FIRST)

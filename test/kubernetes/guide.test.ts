@@ -365,6 +365,15 @@ describe('docs/operate/kubernetes.md', { concurrent: false }, () => {
     ])
   }, 900_000)
 
+  it('hands a variable back to the database through a pod', async ({ skip }) => {
+    skip(missing !== undefined, missing)
+    const before = read('plenum.yaml')
+    onTestFinished(() => write('plenum.yaml', before))
+    await shell('printf Tok-7Hq2xP | plenum add variable handed --project cranes -e prod --yes')
+    await shell('plenum remove variable:handed --to-database -e prod --yes --trust')
+    expect(await rows()).toEqual(['berth', 'handed', 'mark'])
+  }, 600_000)
+
   it("keeps the chart's Fernet key if Vault has another", async ({ skip }) => {
     skip(missing !== undefined, missing)
     const values = read('deploy/values.yaml')
@@ -423,7 +432,7 @@ describe('docs/operate/kubernetes.md', { concurrent: false }, () => {
   it('restores the values and the rows with --undo', async ({ skip }) => {
     skip(missing !== undefined, missing)
     expect(await shell('! plenum adopt -e prod --undo')).toContain('no files were restored')
-    expect(await rows()).toEqual(['berth', 'cranes_api', 'mark'])
+    expect(await rows()).toEqual(['berth', 'cranes_api', 'handed', 'mark'])
     write('deploy/values.yaml', read('deploy/values.yaml').replace('KubernetesExecutor', 'CeleryExecutor'))
     expect(await shell('plenum adopt -e prod --undo')).toContain("core.fernet_key from the chart's Secret")
     expect(parse(read('deploy/values.yaml')).fernetKey).toBe(FERNET_KEY)

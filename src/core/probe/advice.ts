@@ -42,7 +42,7 @@ const DELETE_IN_AIRFLOW = "delete these rows in Airflow's UI"
 /** A row has no date, so nothing shows which side is newer. */
 const hiddenRow = (): Advice => ({
   message: "Airflow's database has rows that differ from Vault, and tasks get Vault's values",
-  hint: `if the row is right, enter its values with ${plenum('edit ID')}. If Vault is right, remove only the row: \`airflow connections delete ID\` or \`airflow variables delete ID\``,
+  hint: `if the row is right, enter its values with ${plenum('edit ID')}. If Vault is right, remove only the row: \`airflow connections delete ID\` or \`airflow variables delete ID\`. Keep a row that a DAG finds through Variable.keys`,
 })
 
 export function adviceChecks(deployment: Deployment, answers: readonly WorkloadAnswer[]): CheckResult[] {

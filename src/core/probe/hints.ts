@@ -45,8 +45,8 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     adoptHint(),
   ],
   removeRows: [
-    `remove them with ${plenum('import finish airflow-db')} (under Compose, ${plenum('adopt --remove-rows')}) or in Airflow`,
-    `${removeOld()}, or remove them in Airflow`,
+    `remove them with ${plenum('adopt --remove-rows')} or ${plenum('import finish airflow-db')}, which keep the rows that DAGs list`,
+    `${removeOld()}, which keeps the rows that DAGs list`,
   ],
   removeVariables: [
     "remove them from Airflow's environment, and restart or recreate Airflow",
