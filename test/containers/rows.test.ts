@@ -49,7 +49,9 @@ it('does not enter the containers without consent', async () => {
   await user.run('mkdir -m 777 config')
   await start()
   const token = fernet.encrypt(sensitive('made-up-old'), { now: Date.now(), iv: randomBytes(16) })
-  await sql(`INSERT INTO variable (key, val, is_encrypted) VALUES ('moved_token', '${token}', true), ('edited_token', 'a', false)`)
+  await sql(
+    `INSERT INTO variable (key, val, is_encrypted) VALUES ('moved_token', '${token}', true), ('edited_token', 'a', false)`,
+  )
   const refused = await plenum('plenum import airflow-db --compose . --dry-run')
   expect(JSON.stringify(refused)).toContain('address-untrusted')
   // Importing Airflow would have created airflow.cfg.

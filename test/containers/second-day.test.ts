@@ -69,7 +69,8 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
 
   await addConnection('later')
   expect(await rows()).toBe('')
-  for (const key of ['edited_token', 'stale_token']) await send('POST', 'variables', { key, value: FIRST, description: 'pier' })
+  for (const key of ['edited_token', 'stale_token'])
+    await send('POST', 'variables', { key, value: FIRST, description: 'pier' })
   await user.run('plenum adopt --yes')
   expect(await sql('SELECT key FROM variable')).toBe('')
   await send('PATCH', 'variables/edited_token', { key: 'edited_token', value: SECOND, description: 'pier' })
@@ -86,7 +87,9 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
   expect(await sql('SELECT key FROM variable')).toBe('handed')
   await user.run(`plenum adopt --undo --yes && ${UP}`)
   expect(await output('cat .env')).not.toContain(SECOND)
-  expect(await sql('SELECT key, description FROM variable ORDER BY key')).toBe('added|\nedited_token|pier\nhanded|\nstale_token|pier')
+  expect(await sql('SELECT key, description FROM variable ORDER BY key')).toBe(
+    'added|\nedited_token|pier\nhanded|\nstale_token|pier',
+  )
   for (const key of ['added', 'edited_token', 'handed', 'stale_token'])
     expect(await output(`${INSIDE} airflow variables get ${key}`)).toContain(SECOND)
   expect((await rows()).split('\n').sort()).toEqual(['later', 'stock'])

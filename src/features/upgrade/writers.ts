@@ -11,7 +11,7 @@ import { gatherFacts, projectFiles, rowUsesOf } from '../doctor/index.ts'
 import type { UpgradeContext } from './migration.ts'
 
 export async function warnOfRefusedWrites({ options, observer, signal }: UpgradeContext): Promise<void> {
-  const open = openHub(options, silent, 'unchecked')
+  const open = openHub({ ...options, isUpgrading: true }, silent, 'unchecked')
   const { hub } = open
   const uses = rowUsesOf(await gatherFacts(projectFiles(hub.folder, open.env.all())))
   if (uses.length === 0) return

@@ -204,7 +204,7 @@ it('leaves a variable in the database if the code writes it', async () => {
   }
   const done = await adopt(project(files), { ...DRY, skip: ['database'] })
   expect(idsOf(done)).toEqual(['variable:tide_key'])
-  expect(done.notes.map(({ text }) => text).join()).toContain("dags/pit.py writes this entry to Airflow's database")
+  expect(done.notes.map(({ text }) => text).join()).toContain("dags/pit.py:10 writes this entry to Airflow's database")
 })
 
 it('uses an old export in place of the database only if the user says so', async () => {

@@ -90,7 +90,7 @@ it('accepts a stopped server while no Airflow runs, and warns about old values',
   await plenum('run -- true')
   expect(await statuses()).toEqual(process.platform === 'linux' ? [0, 0] : [1, 1])
 
-  const oldRow = /still has a row for gate_token[^]*airflow variables delete gate_token[^]*`plenum uses gate_token`/
+  const oldRow = /has a row for gate_token[^]*airflow variables delete gate_token[^]*`plenum uses gate_token`/
   expect(await plenum('remove gate_token')).toMatchObject({ status: 2, text: expect.stringMatching(oldRow) })
   expect((await plenum('rename gate_token gate --yes')).text).toMatch(oldRow)
   expect((await plenum('adopt --undo --dry-run')).text).toContain(

@@ -104,7 +104,7 @@ describe('a clean-up', () => {
     expect(again.stderr).toMatch(/^cleaned up: (?!.* rows?$).*\.env/m)
     expect(env()).not.toContain(SECRET)
     expect(await records()).toMatchObject([{ id: interrupted?.id, state: 'done' }])
-    expect(await removalReview()).not.toContain('still has a row')
+    expect(await removalReview()).not.toContain('has a row')
   })
 
   it('is undone by one command, which leaves no record', async () => {
@@ -117,7 +117,7 @@ describe('a clean-up', () => {
     expect(undone.status, undone.stderr).toBe(0)
     expect(env()).toBe(before)
     expect((await plenum(['import', 'check', ...SOURCE])).status).toBe(0)
-    expect(await removalReview()).toContain('still has a row for warehouse')
+    expect(await removalReview()).toContain('has a row for warehouse')
     expect(await records()).toEqual([])
     const left = await listAllSecrets(server.client, 'secret', 'plenum', { concurrency: 2 })
     expect(left.filter((path) => path.includes('/undo/'))).toEqual([])

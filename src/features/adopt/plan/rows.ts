@@ -35,7 +35,8 @@ export function planRows(planned: Planned, options: PlanOptions): RowsPlan {
   const isSeen = !skip.includes('proof') && (project.hasContainers || canListProcesses())
   const isDefault = !isOrdered && release === undefined && usesLocalVault(hub) && isSeen
   const uses = rowUsesOf(survey.facts)
-  const pages = isOrdered || release !== undefined || pagesListVault(planned) ? undefined : 'its Connections page lists only rows'
+  const pages =
+    isOrdered || release !== undefined || pagesListVault(planned) ? undefined : 'its Connections page lists only rows'
   const why = (row: OldRow): string | undefined =>
     whyRowIsUsed(uses, row) ?? (row.kind === 'connection' ? pages : undefined)
   const inVault = new Map([...survey.stores.vault, ...storeOf(opened.selection.entries)])
