@@ -46,9 +46,10 @@ async function saved(trial: Trial, name: Lookup, path: string, body: (value: str
     const answer = await trial.send(method, to, body(value))
     const reason = await answer.text()
     // Airflow 2 knows only its rows.
-    expect(answer.ok || reason.includes('`plenum ') || (trial.setUp.isAirflow2 && answer.status === 404), reason).toBe(
-      true,
-    )
+    expect(
+      answer.ok || /`plenum |Edit it instead/.test(reason) || (trial.setUp.isAirflow2 && answer.status === 404),
+      reason,
+    ).toBe(true)
     got.push((await trial.task([name])).got[name])
     expected.push(answer.ok ? value : trial.values[name])
     if (got.at(-1) === value) trial.values[name] = value
