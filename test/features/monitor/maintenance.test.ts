@@ -197,7 +197,8 @@ it('keeps running with the sync job of an earlier release, and is healthy after 
   const service = start()
   await eventually(() => expect(service.stderr()).toContain('backup succeeded'))
   expect((await plenum('status')).stderr).toContain('upgrade-needed')
-  expect(await plenum('upgrade', '--yes')).toMatchObject({ status: 0 })
+  const upgraded = await plenum('upgrade', '--yes')
+  expect(upgraded.status, upgraded.stderr).toBe(0)
   await eventually(async () =>
     expect(await section('maintenance')).toMatch(/^ok: running on .*: monitor, backup, rotate, renew$/),
   )
