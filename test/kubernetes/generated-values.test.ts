@@ -53,7 +53,7 @@ it("gives a laptop's hub to the pods, and says when the file is outdated", async
 it("turns on saving in Airflow's UI if the user says so in a terminal", async () => {
   const { read, asked } = repository('asking', { 'plenum.yaml': laptopHub('asking'), 'values.yaml': withKey() })
   const answers = { 'Allow edits to prod': 'y', 'Show the diff': 'n', 'Apply these changes': 'y' } as const
-  const { status, said } = await asked(['adopt', ...NEW], answers)
+  const { status, said } = await asked(['adopt', '--trust', ...NEW], answers)
   expect(status, said).toBe(0)
   expect(read('plenum.yaml')).toContain('airflow_writes: all')
   expect(filesIn(read('values.plenum.yaml'))['plugin.json']).toContain('plenum-asking-airflow-writer')
