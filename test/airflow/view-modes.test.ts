@@ -104,7 +104,7 @@ it("saves to a developer's own store without any setting, and links to the web U
   expect(got.plugins.plugins.find(({ name }) => name === 'plenum').external_views).toMatchObject([
     { href: 'http://127.0.0.1:8190/ui/dev', url_route: null },
   ])
-  expect(await hub.plenum('show', 'tug', '--field', 'password', '--reveal')).toContain(PASSWORD)
+  expect(await hub.plenum('show', 'tug', '--reveal', 'password')).toContain(PASSWORD)
   expect(await hub.verify()).toContain('pages show Vault and edit it\n')
 })
 

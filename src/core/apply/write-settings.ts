@@ -5,6 +5,8 @@
  * The response to a write may be lost, or another hub may create the object first. In both cases, Plenum reads the
  * object again to determine the outcome.
  */
+import { roleName } from '../../hub/access/access.ts'
+import { denialsIn, deniedPatterns, withDenial } from '../../hub/access/denials.ts'
 import { hasDenial, type Hub, type HubAccess, locationOfRole } from '../../hub/index.ts'
 import { type Change, idOf, type Settings, type SettingsKind, sameSettings } from '../plan/index.ts'
 import {
@@ -19,6 +21,7 @@ import {
   type VaultClient,
   VaultError,
   writeRole,
+  readPolicy,
 } from '../../vault/index.ts'
 import { withRules } from '../plan/other-branches.ts'
 import { ApplyError } from './errors.ts'
@@ -160,7 +163,12 @@ async function applyPolicy({ client, hub, access }: SettingsWriter, change: Chan
   const name = idOf(address)
   const declared = access.policies.get(name)
   if (declared === undefined) throw notDeclared(address)
-  const rules = withRules(declared, kept)
+  const isNewWriter = action === 'create' && name === roleName(hub, { kind: 'writer' })
+  const ofReader = (isNewWriter && (await readPolicy(client, roleName(hub, { kind: 'airflow' })))) || ''
+  // A revoked entry must be as closed to the writer as it is to tasks.
+  const rules = denialsIn(ofReader)
+    .filter(({ of }) => /^(?:connection|variable):/.test(of))
+    .reduce((text, one) => withDenial(text, one, deniedPatterns(ofReader, one.of)), withRules(declared, kept))
   // Keep a policy that was created or revoked after the plan was made.
   const text = await changePolicies({ client, hub }, (edit) =>
     edit(name, (there) => (action === 'create' || hasDenial(there) ? (there ?? rules) : rules)),

@@ -1,7 +1,8 @@
 /** Prevents commands that write policies or issue credentials from undoing a revocation. */
 import { shellQuote } from '../../airflow/index.ts'
 import { unlessDenied } from '../apply/index.ts'
-import { denialsIn, hasDenial } from '../../hub/index.ts'
+import { roleName } from '../../hub/access/access.ts'
+import { denialsIn, hasDenial, type Hub } from '../../hub/index.ts'
 import type { Actual, Blocked, Change, Plan } from '../plan/index.ts'
 import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
@@ -12,7 +13,12 @@ export function liftHint(of: string): string {
 }
 
 /** Drops planned changes to policies with deny rules from `plenum revoke`, and blocks those that could bypass them. */
-export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: Observer): Plan {
+export function withoutRevoked(
+  plan: Plan,
+  actual: readonly Actual[],
+  observer: Observer,
+  safe: readonly string[] = [],
+): Plan {
   const held = new Map<string, string>()
   for (const one of actual) {
     const rules = one.kind === 'policy' ? one.settings['rules'] : undefined
@@ -26,12 +32,22 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
       liftHint(of),
       'revocation-in-force',
     )
-    for (const { kind, address } of plan.changes.filter((change) => mayBypass(change, of)))
+    for (const { kind, address } of plan.changes.filter(
+      (change) => mayBypass(change, of) && !safe.includes(change.address),
+    ))
       blocked.set(address, { kind, address, text: `this could bypass the revocation of ${of}`, hint: liftHint(of) })
   }
   if (held.size === 0) return plan
   const changes = plan.changes.filter(({ address }) => !held.has(address) && !blocked.has(address))
   return { ...plan, changes, blocked: [...plan.blocked, ...blocked.values()] }
+}
+
+/**
+ * Returns the addresses of the new policies that bypass no revocation. The pages' role reads no value, and
+ * `core/apply` creates the writer's policy with Airflow's deny rules.
+ */
+export function safePolicies(hub: Hub): string[] {
+  return (['page', 'writer'] as const).map((kind) => `policy:${roleName(hub, { kind })}`)
 }
 
 /** A revocation's deny rules cover only the paths and policies that existed at the time. */

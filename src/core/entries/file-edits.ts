@@ -7,6 +7,7 @@ import { dirname } from 'node:path'
 import { type Hub, type HubFiles, loadHub, NotEditable } from '../../hub/index.ts'
 import { encodeLike, readStoredFile, decodeText } from '../../base/text/index.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
+import { withDefaultBackend } from '../runtime/backend-choice.ts'
 import { type OpenHub, problemOf, shown } from '../runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -123,7 +124,7 @@ export class FileEdits {
     const hub = this.#hubIn(open.environment, files)
     // Load the other environments too, because their overrides may conflict with the edited declaration.
     for (const other of this.#differing()) this.#hubIn(other, files)
-    return { ...open, files, hub }
+    return withDefaultBackend({ ...open, files, hub })
   }
 
   #differing(): string[] {

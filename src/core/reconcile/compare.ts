@@ -39,7 +39,7 @@ import { checkCheckout, type CheckoutOptions } from './older-checkout.ts'
 import { withoutLeftOut } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
 import { requireWritablePolicies } from './older-policies.ts'
-import { withoutRevoked } from '../credentials/revocation-guards.ts'
+import { safePolicies, withoutRevoked } from '../credentials/revocation-guards.ts'
 import { handedOver, warnOfSameIds } from './same-id.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
 import { warnOfMalformedValues } from './value-warnings.ts'
@@ -160,7 +160,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     }
     if (!partial) plan = withArrivals(plan, related, resolved)
     if (partial && options.isCheck) plan = withoutReordered(plan, actual, options.access)
-    plan = withoutRevoked(plan, actual, observer)
+    plan = withoutRevoked(plan, actual, observer, safePolicies(hub.hub))
     plan = await withLostRevocations(hub, plan, options)
     if (!partial && !plan.changes.some(({ kind, action }) => kind === 'mount' && action === 'create'))
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)

@@ -77,7 +77,7 @@ export function renameEntry(
     if (variable !== undefined) return renameEnvVar(session, { entry: found, variable }, newName, options)
     await requireChangeable(session, found)
     const marks = found.stored?.customMetadata ?? {}
-    if (marks[SOURCE] === 'sync' && session.target.airflowWrites === true)
+    if (found.kind === 'connection' && marks[SOURCE] === 'sync' && session.target.airflowWrites === true)
       throw new CommandError(
         'entry-decided-elsewhere',
         `${titleOf(found)} was saved in Airflow, and has a row in its database`,

@@ -19,11 +19,13 @@ import { checkCheckout, requireCurrentCheckout } from '../../core/reconcile/olde
 import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
 import { changeRecord } from '../../core/records/vault-record.ts'
+import { withBackend } from '../../core/runtime/backend-choice.ts'
 import { recordEnvironment } from '../../core/runtime/check-environment.ts'
 import { ENVIRONMENT_RECORD, needsUpgrade, REVISION } from '../../core/runtime/environment-record.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { requireCurrentWiring } from '../../core/runtime/old-wiring.ts'
 import { type OpenHub, openHub, reopenHub } from '../../core/runtime/open-hub.ts'
+import { withOwnStoreWrites } from '../../core/runtime/own-store.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { declarationsDigest } from '../../core/schedule/declarations.ts'
 import { environmentPath } from '../../hub/access/record-rules.ts'
@@ -31,11 +33,14 @@ import { accessOf, isConfined } from '../../hub/index.ts'
 import { planAdminSetup } from '../admin/index.ts'
 import { projectOf } from '../adopt/index.ts'
 import { publishIndexes } from '../publish/index.ts'
+import { upgradeBackend } from './backend.ts'
 import type { UpgradeContext, UpgradeStep } from './migration.ts'
 
 export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep | undefined> {
-  const open = openHub(context.options, silent, 'unchecked')
-  requireCurrentWiring(open)
+  const found = openHub(context.options, silent, 'unchecked')
+  requireCurrentWiring(found)
+  // The roles depend on the backend, which an earlier step is about to set.
+  const open = (await upgradeBackend(context)) ? withOwnStoreWrites(withBackend(found, 'plenum')) : found
   const planned = await inVault(open, context, { readOnly: true }, async (session) =>
     (await isBehind(session)) ? planAccess(session) : undefined,
   )

@@ -142,13 +142,13 @@ it("stores a named role's login, with that of its pages, and keeps only those un
   expect([stored(), await lasting()]).toEqual([[], ['airflow', 'airflow-page']])
 })
 
-it("hands Airflow's login to a managed service, and no other", async () => {
+it("hands Airflow's login to a managed service, and stores no other that reads a value", async () => {
   const text = readFileSync(join(folder, 'plenum.yaml'), 'utf8').replace('"4.8"', '"4.8", backend: wheel')
   put('plenum.yaml', text.replace(/address: "[^"]+"/, '$&, airflow_address: "https://vault.example.com:8200"'))
   expect(await plenum('airflow config astro --dry-run')).toContain('issue a secret ID')
   expect(stored()).toEqual([])
   await plenum('airflow config astro')
-  expect(stored()).toEqual(['airflow'])
+  expect(stored()).toEqual(['airflow', 'airflow-page'])
   const read = (name: string) => readFileSync(join(folder, '.plenum/credentials/prod/airflow', name), 'utf8')
   expect(read('astro/variables.env')).toContain(read('secret_id'))
 })

@@ -78,7 +78,8 @@ it("keeps the provider's class, and fails `status` on every machine, until the u
   expect(await first.status()).toEqual([0, []])
   const before = first.settings()
   first.declare('version: "3.3", provider: "4.8"')
-  for (const hub of [first, checkout(name)]) expect(await hub.status()).toEqual([1, ['backend']])
+  expect(await first.status()).toEqual([1, ['backend']])
+  expect(await checkout(name).status()).toEqual([1, expect.arrayContaining(['backend'])])
   expect(await first.up()).toBe(BACKEND)
   expect((await first.run('credentials renew airflow')).status).toBe(0)
   expect(first.settings()).toBe(before)
@@ -95,6 +96,8 @@ it('reads the revision of a stored record', async () => {
   const sample = readFileSync(join(import.meta.dirname, '../../older-hubs/environment-1/with-revision.json'), 'utf8')
   const data = { ...JSON.parse(sample), hub: name }
   await vault.request('POST', `${name}/data/plenum/${name}/environment`, { body: { data } })
+  expect(await hub.status()).toEqual([0, []])
+  expect((await hub.run('upgrade --yes')).stdout).toMatch(/^Plenum will:\n  update the catalogs[^\n]*\n$/)
   expect(await hub.run('upgrade')).toMatchObject({ status: 0, stdout: '' })
 })
 

@@ -253,7 +253,7 @@ const WRITING = (text: string) =>
 const writerMount = (read: (path: string) => string) =>
   /"source":"(.+?)"/.exec(read('.plenum/compose/api-server (run plenum up).yaml'))?.[1]
 
-it('keeps the writing login outside the checkout, and gives production neither it nor the page', async () => {
+it('keeps the writing login outside the checkout, and gives production only that of the pages', async () => {
   const { place, at, run, read, request, root } = await newHub(WRITING)
   writeFileSync(at('compose.yaml'), SERVICE_COMPOSE)
   await run(DEV)
@@ -265,15 +265,23 @@ it('keeps the writing login outside the checkout, and gives production neither i
     stdout: '',
   })
   expect(statSync(join(mount, '..')).mode & 0o777).toBe(0o700)
-  expect(Object.keys(JSON.parse(read('.plenum/compose/airflow/plugin.json')))).toEqual(['page', 'writer'])
+  expect(Object.keys(JSON.parse(read('.plenum/compose/airflow/plugin.json')))).toEqual([
+    'command',
+    'uiUrl',
+    'view',
+    'writer',
+  ])
   writeFileSync(join(mount, 'backend_kwargs.json'), '{')
   expect(await run('verify', 1)).toContain('airflow-writer/dev/container/backend_kwargs.json')
 
   await run(`${PROD} --switch`)
   expect(writerMount(read)).toBeUndefined()
-  expect(readdirSync(at('.plenum/compose/airflow')).filter((name) => name.includes('plugin'))).toEqual([])
+  expect(Object.keys(JSON.parse(read('.plenum/compose/airflow/plugin.json')))).toEqual(['command', 'uiUrl', 'view'])
   const roles = await (await request('auth/approle/role?list=true', root)).json()
-  expect(roles.data.keys.filter((name) => name.includes('airflow'))).toEqual(['plenum-quay-airflow'])
+  expect(roles.data.keys.filter((name) => name.includes('airflow'))).toEqual([
+    'plenum-quay-airflow',
+    'plenum-quay-airflow-page',
+  ])
 })
 
 it('lets the writing role reach only connections, and no revoked one', async () => {
@@ -292,7 +300,7 @@ it('lets the writing role reach only connections, and no revoked one', async () 
   ])
   for (const path of ['airflow/variables/a', 'projects/shop/api', 'plenum/quay/catalog/shop'])
     expect([await status(`data/${path}`), await status(`data/${path}`, data)], path).toEqual([403, 403])
-  expect(await status('metadata/airflow/connections?list=true')).toBe(200)
+  expect(await status('metadata/airflow/connections?list=true')).toBe(403)
   expect(await status('metadata/airflow/connections/a', { max_versions: 1 })).toBe(403)
   expect(await status('destroy/airflow/connections/a', { versions: [1] })).toBe(403)
   await run('revoke connection:a -e prod --yes')
@@ -301,9 +309,26 @@ it('lets the writing role reach only connections, and no revoked one', async () 
   ])
 })
 
+it('denies a revoked entry to a writing role that is created during the incident', async () => {
+  const { at, run, read, request } = await newHub((text) =>
+    WRITING(text).replace(
+      '  bank:',
+      '    connections: { a: { conn_type: http, host: a }, b: { conn_type: http } }\n$&',
+    ),
+  )
+  await run(PROD)
+  await run('revoke connection:a -e prod --yes')
+  writeFileSync(at('plenum.yaml'), read('plenum.yaml').replace('prod: {', '$& airflow_writes: true,'))
+  await run(PROD, 1)
+  const { role_id, secret_id } = JSON.parse(readFileSync(join(writerMount(read), 'backend_kwargs.json'), 'utf8'))
+  const token = (await (await request('auth/approle/login', '', { role_id, secret_id })).json()).auth.client_token
+  const status = async (id: string) => (await request(`secret/data/airflow/connections/${id}`, token)).status
+  expect([await status('a'), await status('b')]).toEqual([403, 200])
+})
+
 it.each([
   ['team isolation', (text: string) => `${text}teams: apart\n`],
-  ['compose project', (text: string) => text.replace(', compose: true', '')],
+  ['compose file', (text: string) => text.replace(', compose: true', '')],
   ['airflow.backend', (text: string) => text.replace(', backend: plenum', '')],
 ])('refuses airflow_writes, and names the %s', async (why, edit) => {
   const { run } = await newHub((text) => edit(WRITING(text)))

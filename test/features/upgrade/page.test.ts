@@ -18,7 +18,7 @@ it("removes the page's key, settings and code, and gives Airflow's own pages the
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8')
   writeFileSync(
     file,
-    readFileSync(file, 'utf8').replace(/^airflow:\n/m, '$&  page: true\n  ui_url: https://plenum.example.com\n'),
+    readFileSync(file, 'utf8').replace('airflow: {', '$& page: true, ui_url: "https://plenum.example.com",'),
   )
   mkdirSync(join(folder, 'plenum_airflow/page'), { recursive: true })
   expect(await run('plan', 1)).toMatch(/airflow\.page in [^]*plenum upgrade/)
