@@ -30,7 +30,7 @@ const bulk = (action: string, entities: unknown[], more = {}) =>
   ['PATCH', 'connections', { actions: [{ action, entities, ...more }] }] as const
 const refused = (reason: string) => expect.stringMatching(new RegExp(`^409 .*${reason}`))
 const idsOf = ({ connections = [], variables = [] }) =>
-  [...connections, ...variables].map((one) => one.connection_id ?? one.key).sort()
+  [...connections, ...variables].map((one) => String(one.connection_id ?? one.key)).sort()
 
 let work: string
 

@@ -142,3 +142,10 @@ it("stops if the pods do not verify Vault's certificate, until plenum.yaml has t
   write('values.yaml', read('values.yaml').replace('"auth_type"', '"verify":false,$&'))
   expect(await plenum(['upgrade', '--yes'])).toMatchObject(failed(/set ca_cert/))
 })
+
+it("removes the settings of Plenum's own page", async () => {
+  const { read, write, plenum } = await oldChart('0.3.0-plain')
+  write('values.yaml', read('values.yaml').replace('config:\n', `$&  plenum:\n    page: '{"format":1}' # plenum\n`))
+  expect(await plenum(['upgrade', '--yes'])).toEqual(PASSED)
+  expect(parse(read('values.yaml')).config?.plenum).toBeUndefined()
+})

@@ -15,7 +15,7 @@ import { silent, warn } from '../../core/runtime/observer.ts'
 import { HUB_FILE, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
 import { envVarsOf } from '../../hub/env-vars.ts'
 import { keepsOwnLogin } from '../../hub/index.ts'
-import { valueAt } from '../../hub/value.ts'
+import { isMapping, valueAt } from '../../hub/value.ts'
 import {
   adopt,
   type AdoptOptions,
@@ -45,7 +45,13 @@ export const rewireChart: Migration = async ({ options, observer, signal }) => {
     ...recordedNames(project, open),
     signal,
     prefersChart: true,
-    baseline: { hub: (text) => text, files: removeOldSecret },
+    baseline: {
+      hub: (text) => text,
+      files(old) {
+        removeOldSecret(old)
+        removePage(old)
+      },
+    },
     skip: ['secrets', 'database', 'code', 'proof'],
     allowDirty: true,
     observer: silent,
@@ -129,6 +135,19 @@ function removeOldSecret({ draft, deployment }: Project): void {
     { keys: ['secret'], value: secrets.filter((item) => !isOldSecret(item)) },
     { keys: ['config', 'secrets', 'backend_kwargs_cmd'], value: `cat ${POD_FILES.folder}/${POD_FILES.kwargs}` },
   ])
+}
+
+/** Up to 0.4.0, these settings were for Plenum's own page in Airflow. */
+function removePage({ draft, deployment }: Project): void {
+  const own = valueAt(chartValues(draft, deployment), ['config', 'plenum'])
+  if (!isMapping(own) || own['page'] === undefined) return
+  const isAll = Object.keys(own).every((key) => ['page', 'ui_url'].includes(key))
+  const paths = isAll ? [[]] : [['page'], ['ui_url']]
+  changeValues(
+    draft,
+    deployment,
+    paths.map((path) => ({ keys: ['config', 'plenum', ...path], value: undefined })),
+  )
 }
 
 /** 0.1.1 took the pods' CA from the shell, and left no trace of it in the values. */

@@ -49,7 +49,8 @@ class Vault:
     def describe(self, name: str) -> Entry:
         """Reads only metadata. An entry that exists has empty data."""
         metadata = self.send("get", "metadata", f"{self.folder}/{name}") or {"current_version": 0}
-        marks, data = metadata.get("custom_metadata") or {}, {} if is_live(metadata, time.time() * 1000) else None
+        marks = metadata.get("custom_metadata") or {}
+        data: Data | None = {} if is_live(metadata, time.time() * 1000) else None
         return Entry(metadata["current_version"], marks, data, versions=metadata.get("versions") or {})
 
     def read(self, name: str) -> Entry:
