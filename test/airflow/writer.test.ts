@@ -17,7 +17,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   const ids = async () => (await hub.api('secret/metadata/airflow/connections?list=true')).data.keys
   const hasRow = async (id: string) => (await server.send('GET', `connections/${id}`)).ok
   const addRow = (id: string, host: string) =>
-    airflow(['connections', 'add', id, '--conn-type', 'http', '--conn-host', host])
+    airflow(['connections', 'add', id, '--conn-type', 'http', '--conn-host', host], { PLENUM_WRITES_ROWS: '1' })
 
   beforeAll(async () => {
     // Airflow's teams keep the view off.
