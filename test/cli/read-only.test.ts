@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { goodPlace, newPlace, type Place, plenum, useGoodPlace, work } from '../support/hub-place.helper.ts'
+import { goodPlace, newPlace, type Place, plenum, useGoodPlace } from '../support/hub-place.helper.ts'
 
 useGoodPlace()
 

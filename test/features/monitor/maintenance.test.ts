@@ -192,7 +192,7 @@ it('keeps running with the sync job of an earlier release, and is healthy after 
     jobs: { ...beat.jobs, sync: failed },
   }))
   await change('catalog/_hub/status', ({ json }) => ({ json: json.replace(/pinned:\w+/, 'pinned:with-sync') }))
-  await change('environment', ({ revision: _, ...rest }) => rest)
+  await change('environment', (owner) => ({ ...owner, revision: undefined }))
 
   const service = start()
   await eventually(() => expect(service.stderr()).toContain('backup succeeded'))

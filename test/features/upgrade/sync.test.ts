@@ -25,7 +25,7 @@ function inVault(place: Sample, work) {
   return withVault({ hub, observer: silent, signal: new AbortController().signal, work })
 }
 
-const api = (place: Sample, path: string, { token = '', body = undefined }) =>
+const api = (place: Sample, path: string, { token = '', body }: { token?: string; body?: object }) =>
   inVault(place, async ({ address }) => {
     const answer = await fetch(`${address}/v1/${path}`, {
       headers: { 'X-Vault-Token': token },
