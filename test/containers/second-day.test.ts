@@ -75,7 +75,7 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
   expect(await sql('SELECT key FROM variable')).toBe('')
   await send('PATCH', 'variables/edited_token', { key: 'edited_token', value: SECOND, description: 'pier' })
   const verified = await output('plenum verify')
-  expect(verified).toContain('pages show and edit Vault')
+  expect(verified).toContain('pages show Vault and edit it')
   expect(verified).not.toContain('rows that differ')
   // The undo would keep a plenum.yaml that `add` has edited.
   await user.run(`printf %s ${SECOND} | plenum set stale_token --yes
