@@ -138,7 +138,7 @@ def _plan_entry(call: Call, plan: Plan, name: str, entry: Entry, old: Data, new:
 
 
 def _is_copied(call: Call, name: str, entry: Entry, row: Data) -> bool:
-    """Whether an import, sync or an earlier save has put this row's values into Vault."""
+    """Whether an import or an earlier save has put this row's values into Vault."""
     source = entry.marks.get("source")
     try:
         row = decrypted(row)

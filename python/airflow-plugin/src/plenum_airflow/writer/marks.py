@@ -34,19 +34,16 @@ def ownership(conn_id: str, entry: Entry, projects: list[dict[str, Any]]) -> Mar
 
 
 def sync_record(change: Change, entry: Entry, data: Data | None, version: int, key: str) -> Marks:
-    """Tells `plenum sync` that it has nothing to do for this row. `entry` is the state before the save."""
-    claims = {name: re.match(r"sync-claim-(\d+)-", name) for name in entry.marks}
-    marks: Marks = {name: None for name, found in claims.items() if found and int(found[1]) < version}
+    """Records which row the entry was saved from. `entry` is the state before the save."""
     if change.after is None:
-        # `plenum sync undelete` looks for this claim.
-        return {**marks, f"sync-claim-{version}-gone": "gone", "sync-digest": "gone", "sync-version": str(version)}
+        return {"sync-digest": "gone", "sync-version": str(version)}
     is_in_sync = is_equal(data, change.after)
-    # Sync must still report a change that reached the row in another way.
+    # The row was also changed in another way, so it is not the one that the entry came from.
     if not is_in_sync and "sync-digest" in entry.marks and not is_recorded(change, entry, key):
-        return marks
-    # With version 0, sync takes Vault to be ahead, and never writes the row's outdated fields over it.
+        return {}
+    # Version 0 says that the row has outdated fields.
     digest = row_digest(key, change.id, change.after)
-    return {**marks, "sync-digest": digest, "sync-version": str(version if is_in_sync else 0), "sync-held": None}
+    return {"sync-digest": digest, "sync-version": str(version if is_in_sync else 0)}
 
 
 def change_record(version: int, at: int, author: Mapping[str, str], fields: list[str] | None) -> Marks:
