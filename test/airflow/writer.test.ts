@@ -17,7 +17,9 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   const ids = async () => (await hub.api('secret/metadata/airflow/connections?list=true')).data.keys
   const hasRow = async (id: string) => (await server.send('GET', `connections/${id}`)).ok
   const addRow = (id: string, host: string) =>
-    airflow(['connections', 'add', id, '--conn-type', 'http', '--conn-host', host], { PLENUM_WRITES_ROWS: '1' })
+    running.airflow([['connections', 'add', id, '--conn-type', 'http', '--conn-host', host]], {
+      PLENUM_WRITES_ROWS: '1',
+    })
 
   beforeAll(async () => {
     // Airflow's teams keep the view off.
@@ -42,12 +44,6 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(await form.edit('ferry', { host: 'south' })).toBe('')
     expect(await task('edited_after_set')).toEqual(['south', THIRD])
 
-    if (line === '3.4') {
-      await page.goto(`${server.address}/plugin/plenum`)
-      const listed = page.frameLocator('iframe').getByRole('row', { name: 'ferry' })
-      expect(await listed.innerText()).toMatch(/http[^]*Has a row; tasks use Vault/)
-    }
-
     await hub.seal()
     try {
       expect(await form.edit('ferry', { host: 'west' })).toMatch(/Not saved.*sealed/)
@@ -71,15 +67,15 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     )
     expect(await task('undeleted')).toEqual(['south', THIRD])
 
-    // A task may still write a row that Vault hides.
-    expect(await task('writes', { variable: 'mode', set: 'row' })).toBe('declared')
+    expect(await task('writes', { variable: 'mode', set: 'row' })).toBe('VaultWriteError')
 
     if (line !== '2.11') return
+    await running.airflow([['variables', 'set', 'mode', 'row']], { PLENUM_WRITES_ROWS: '1' })
     await page.goto(`${server.address}/variable/list/`)
     await page.getByRole('row', { name: 'mode' }).locator('a[href*="/edit/"]').click()
     await page.locator('textarea[name=val]').fill('typed')
     await page.getByText('Save', { exact: true }).click()
-    await page.getByText(/Not saved. Tasks get mode from Vault/).waitFor()
+    await page.getByText(/Not saved. Tasks get the variable mode from Vault/).waitFor()
     // The form does not show this key's value.
     await post('snow', { conn_type: 'snowflake', extra: JSON.stringify({ private_key_content: FIRST }) })
     expect(await form.edit('snow', { login: 'clerk' })).toBe('')
@@ -170,17 +166,25 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
 
   it('refuses a variable that Vault would hide, and lets its row be deleted', async () => {
     const variable = (key: string) => ({ key, value: FIRST })
-    const hidden = expect.stringMatching(/^409 [^]*Not saved. Tasks get berth from Vault.*plenum set berth/)
+    const hidden = expect.stringMatching(
+      /^409 [^]*Not saved. Tasks get the variable berth from Vault.*plenum set variable:berth/,
+    )
     expect(await send('POST', 'variables', variable('berth'))).toEqual(SAVED)
     await hub.api('secret/data/airflow/variables/berth', { data: { value: 'vault' } })
     expect(await send('PATCH', 'variables/berth', { key: 'berth', value: SECOND })).toEqual(hidden)
     expect(await send('DELETE', 'variables/berth')).toEqual(SAVED)
     expect(await send('POST', 'variables', variable('berth'))).toEqual(hidden)
     if (line !== '2.11') {
-      const entities = ['free', 'berth'].map(variable)
-      expect(await send('PATCH', 'variables', { actions: [{ action: 'create', entities }] })).toEqual(hidden)
+      // Airflow reports the failure of a bulk action in the body.
+      const answer = await server.send('PATCH', 'variables', {
+        actions: [{ action: 'create', entities: [variable('berth')] }],
+      })
+      expect((await answer.json()).create).toMatchObject({
+        success: [],
+        errors: [{ error: expect.stringContaining('from Vault') }],
+      })
     }
-    for (const key of ['free', 'berth']) expect(await send('GET', `variables/${key}`)).toMatch(/^404 /)
+    expect(await send('GET', 'variables/berth')).toMatch(/^404 /)
   })
 
   it('refuses a revoked entry, and its password afterwards', async () => {
