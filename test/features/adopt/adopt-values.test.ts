@@ -19,7 +19,7 @@ import {
   YES,
 } from '../../support/adopt.helper.ts'
 import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
-import { postgresTables } from '../../support/airflow-edits.helper.ts'
+import { createTables, encrypt, insert, makeKey } from '../../support/airflow-tables.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
 
 useProjects()
@@ -70,11 +70,13 @@ it.each([
 it("reads connections from Airflow's UI through the database's published port, after confirmation", async () => {
   const server = await startPostgres()
   onTestFinished(() => server.stop())
-  const tables = await postgresTables(server, work)
-  await tables.setConnection('harbour', 'kanary')
-  const url = tables.options[1]?.replace(`${server.host}:${server.port}`, 'postgres')
+  const key = makeKey()
+  const row = { conn_id: 'harbour', conn_type: 'postgres', password: encrypt(key, 'kanary'), is_encrypted: true }
+  await server.createDatabase('airflow')
+  await server.query('airflow', createTables('postgres', '3.3') + insert('postgres', 'connection', [row]))
+  const url = `postgresql+psycopg2://${server.user}:${server.password}@postgres/airflow`
   const folder = project({
-    '.env': `AIRFLOW__CORE__FERNET_KEY=${tables.keys}\n`,
+    '.env': `AIRFLOW__CORE__FERNET_KEY=${key}\n`,
     'compose.yaml': `${composeWith(`AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: ${url}`)}  postgres:\n    image: postgres:16\n    ports: ["${server.port}:5432"]\n    volumes: [./data:/var/lib/postgresql/data]\n`,
     'data/PG_VERSION': '16\n',
     'dags/pit.py': dagWith('BaseHook.get_connection("harbour")'),

@@ -100,9 +100,16 @@ ${put(`${home}/dags/contract.py`, source('dags.py'))}${put(`${home}/plugins/repo
 
 /** The connections of the alerts, as an Airflow without Plenum has them. */
 export function alertConnections({ host, ports }: Outside): Record<string, string> {
+  const extra = { disable_tls: true, disable_ssl: true }
   return {
-    AIRFLOW_CONN_PAGER: `http://${host}:${ports.http}`,
-    AIRFLOW_CONN_SMTP_DEFAULT: `smtp://${host}:${ports.smtp}?disable_tls=true&disable_ssl=true`,
+    AIRFLOW_CONN_PAGER: `http://bell:canary-pager-4711@${host}:${ports.http}`,
+    AIRFLOW_CONN_SMTP_DEFAULT: JSON.stringify({
+      conn_type: 'smtp',
+      host,
+      port: ports.smtp,
+      password: 'canary-mail-4711',
+      extra,
+    }),
   }
 }
 

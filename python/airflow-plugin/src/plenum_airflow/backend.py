@@ -119,7 +119,7 @@ class VaultBackend(ProviderBackend):  # type: ignore[misc]
         except Exception as error:  # noqa: BLE001 - its text may quote the value.
             raise failure(f"{problem}, and reading its copy or {variable} raised {type(error).__name__}") from None
         if found is None:
-            advice = "To send alerts during an outage, list it under airflow.alert_connections in plenum.yaml"
+            advice = f"To send alerts during an outage, store it in Vault and run `plenum add alert {name}`"
             raise failure(f"{problem}. {advice}", for_alert=True) from None
         self.log.warning("plenum: %s. Using %s", problem, variable if value else "the copy that is kept for alerts")
         return found

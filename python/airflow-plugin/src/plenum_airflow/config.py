@@ -61,7 +61,10 @@ def credential_folder() -> str | None:
 
 def plugin_folder() -> str:
     """The folder with plugin.json and the plugin's logins. If the kwargs are inline, it is the one with this package."""
-    return POD_FOLDER if IS_IN_POD else credential_folder() or str(Path(__file__).parents[1])
+    if IS_IN_POD:
+        return POD_FOLDER
+    # The probe's copy of this module has no file.
+    return credential_folder() or os.path.dirname(sys.modules["plenum_airflow"].__path__[0])
 
 
 def plugin_settings() -> dict[str, Any]:

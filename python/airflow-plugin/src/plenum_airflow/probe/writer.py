@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 from importlib import import_module, metadata
 from typing import Any
 
@@ -16,6 +17,8 @@ RUN_DAGS = {"scheduler", "worker", "triggerer", "dag-processor", "standalone"}
 
 def writer_state(component: str, watch: VaultWatch) -> dict[str, Any] | None:
     """Returns None if the workload has nothing to do with the pages."""
+    if "plenum_airflow" not in sys.modules:
+        return None
     settings = plugin_settings()
     writer, has_login = settings.get("writer"), os.access(writer_kwargs_file(), os.R_OK)
     is_container = credential_folder() == MOUNTED_FOLDER
