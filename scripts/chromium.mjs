@@ -13,12 +13,12 @@ export function findChromium() {
   return process.env.PLENUM_TEST_CHROMIUM ?? usual.find((path) => existsSync(path))
 }
 
-/** Starts Chromium with background network requests disabled. It cannot resolve any host except this machine. */
-export async function startChromium() {
+/** Starts Chromium with background network requests disabled. It can reach only this machine, and a test's own `container`. */
+export async function startChromium(container = 'localhost') {
   const executablePath = findChromium()
   if (executablePath === undefined) throw new Error(NO_CHROMIUM)
   const { chromium } = await import('playwright-core')
   const off = ['gpu', 'quic', 'background-networking', 'component-update', 'sync'].map((name) => `--disable-${name}`)
-  const hosts = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost'
+  const hosts = `--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost, EXCLUDE ${container}`
   return chromium.launch({ executablePath, args: [...off, hosts, '--no-first-run', '--font-render-hinting=none'] })
 }

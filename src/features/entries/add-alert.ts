@@ -21,7 +21,9 @@ export async function addAlertConnection(open: OpenHub, id: string, options: Ent
     )
   if (!hub.entries.some((one) => one.kind === 'connection' && one.id === id))
     warn(options.observer, `${environment} has no connection ${id}`, `run ${plenum(`add connection ${id}`)}`)
-  withAlertConnections(new FileEdits(open), [id]).write()
+  const edits = withAlertConnections(new FileEdits(open), [id])
+  if (options.isDryRun === true) return []
+  edits.write()
   if (target.airflowLocation?.kubernetes !== undefined) return [updateHint(open)]
   if (hub.airflow.backend === 'wheel') return ["update Airflow's settings, and restart it"]
   if (target.kind === 'remote') return [`run ${plenum('up', environment)}, or invite a joined host again`]

@@ -27,7 +27,7 @@ export async function deleteSyncRole(context: UpgradeContext): Promise<UpgradeSt
       )
   const isInVault = policy !== undefined && isMarkedPolicy(open.hub, policy)
   const changes = [
-    ...(isInVault ? [`delete role and policy ${name}, which stops any running \`plenum sync\``] : []),
+    ...(isInVault ? [`delete role and policy ${name}, which stops the former command sync`] : []),
     ...(existsSync(folder) ? [`delete ${shown(folder)}`] : []),
   ]
   if (changes.length === 0) return undefined
@@ -40,7 +40,7 @@ export async function deleteSyncRole(context: UpgradeContext): Promise<UpgradeSt
           await changePolicies(session, (edit) => edit(name, () => undefined))
         })
       rmSync(folder, { recursive: true, force: true })
-      return ['If you ran `plenum sync`, remove its service and trigger (docs/operate/upgrade.md#if-you-ran-sync).']
+      return ['If you ran sync, remove its service and trigger (docs/operate/upgrade.md#if-you-ran-sync).']
     },
   }
 }

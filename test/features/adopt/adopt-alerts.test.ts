@@ -69,7 +69,7 @@ projects:
   await whileUp(folder, 'apply --yes')
   expect(await whileUp(folder, 'upgrade --yes')).toContain('list bell, smtp_default under')
   expect(await set()).not.toContain('restart')
-  await whileUp(folder, 'add alert gate')
+  await whileUp(folder, 'add alert tried --dry-run', 'add alert gate')
   const list = join(folder, '.plenum/credentials/dev/airflow/plenum_airflow/alert_connections.json')
   expect(JSON.parse(readFileSync(list, 'utf8'))).toEqual(['bell', 'smtp_default', 'gate'])
   expect(await set()).toMatch(/keeps the old gate .*: restart it/)

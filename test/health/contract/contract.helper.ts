@@ -32,9 +32,8 @@ export function testContract(setUp: SetUp, obstacle?: string): void {
     await expectAgreement(trial, first)
   })
 
-  // oxlint-disable-next-line vitest/valid-title -- it is a string
   for (const { title, judge } of promisesOf(setUp))
-    it(title, { timeout: TIMEOUT }, async ({ skip }) => {
+    it(`Promise: ${title}`, { timeout: TIMEOUT }, async ({ skip }) => {
       skip(obstacle !== undefined, obstacle)
       const [actual, promised] = await judge(trial, first)
       expect(actual).toEqual(promised)

@@ -7,7 +7,7 @@ import { newSecret, PATIENT, type Trial } from './trial.helper.ts'
 /** Returns what each page said to the edit, and what the next task got. */
 export async function editOnPages(trial: Trial, label: string): Promise<string[]> {
   const address = await trial.driver.apiAddress()
-  await using browser = await startChromium()
+  await using browser = await startChromium(new URL(address).hostname)
   const page = await browser.newPage()
   page.setDefaultTimeout(PATIENT.timeout)
   const edits = {

@@ -26,10 +26,12 @@ import { enterConnection } from './connection-form.ts'
 import { editText, enterValue } from '../../../terminal/input.ts'
 import { actionText, reviewText } from './output.ts'
 import { confirmOrFail, withPlace } from '../../../terminal/confirm.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type {
+  AddAlertFlags,
   AddConnectionFlags,
   AddEnvFlags,
   AddSecretFlags,
@@ -91,9 +93,11 @@ export function addEnv(options: AddEnvFlags, screen: Screen, name: string): Prom
   })
 }
 
-export async function addAlert(options: HubOptions, screen: Screen, id: string): Promise<number> {
+export async function addAlert(options: AddAlertFlags, screen: Screen, id: string): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
-  const steps = await interruptible((signal) => addAlertConnection(hub, id, { observer: screen, signal }))
+  const isDryRun = options.dryRun
+  const steps = await interruptible((signal) => addAlertConnection(hub, id, { observer: screen, signal, isDryRun }))
+  if (isDryRun === true) return concludeDryRun(screen, [`list ${id} under airflow.alert_connections`], { id })
   screen.document({ id, steps })
   screen.say([`listed ${id} under airflow.alert_connections`, ...steps].join('\n'))
   return 0

@@ -10,6 +10,8 @@ export const CHANGE_OPTIONS = {
 } as const
 export type ChangeFlags = Flags<typeof CHANGE_OPTIONS>
 
+export type AddAlertFlags = Flags<typeof DRY_RUN>
+
 export const REMOVE_OPTIONS = {
   '--to-database': "hand a variable back to Airflow's database: write its row first, and keep it in other environments",
   ...CHANGE_OPTIONS,

@@ -1,6 +1,7 @@
 /** Defines the commands that view and change entries. */
 import { InvalidArgumentError } from 'commander'
 import { defineCommand } from '../../../terminal/command.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
 import {
   ADD_CONNECTION_OPTIONS,
   ADD_ENV_OPTIONS,
@@ -137,6 +138,7 @@ export const ADD_COMMAND = defineCommand({
       description:
         'Lists a connection under `airflow.alert_connections` in plenum.yaml. While Vault is unavailable, failure callbacks, notifiers and e-mail then get the copy that Airflow read when it started. Tasks never do.',
       arguments: { '<id>': 'the connection id (conn_id)' },
+      options: DRY_RUN,
       examples: ['plenum add alert smtp_default'],
       run: async (options, screen, { id }) => (await change()).addAlert(options, screen, id),
     }),
