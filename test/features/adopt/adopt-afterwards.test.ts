@@ -1,4 +1,5 @@
 /** Tests what the record of the moves gives a clone and the undo. */
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { commit, filesOf, IMAGE, plenumIn, project, SMALL, useProjects, work, YES } from '../../support/adopt.helper.ts'
@@ -130,7 +131,9 @@ it('leaves a replaced secret empty although a later adoption moved it', async ()
     'compose.yaml': SMALL['compose.yaml'],
   })
   commit(folder)
-  for (const except of [['B_TOKEN'], []]) await adoptAssumingTrial(folder, { ...YES, allowDirty: true, except })
+  await adoptAssumingTrial(folder, { ...YES, except: ['B_TOKEN'] })
+  writeFileSync(join(folder, 'plenum.yaml'), filesOf(folder)['plenum.yaml'].replace(/^adopt_except:.*\n/m, ''))
+  await adoptAssumingTrial(folder, { ...YES, allowDirty: true })
   await run(folder, 'set quay/airflow_env B_TOKEN --yes', { input: 'kanary-new' })
   await run(folder, 'adopt --undo --yes')
   expect(filesOf(folder)['.env']).toBe('A_TOKEN=kanary-1\nB_TOKEN=\n')
