@@ -78,7 +78,7 @@ export const JOINED_HOST: SetUp = {
       async deliverWriter() {
         await host.run(OWN_USER)
         await host.run('plenum credentials join --api-user airflow-api --yes', { stdin: await invitation() })
-        await host.run('systemctl restart airflow-api-server')
+        await restart()
       },
       apiAddress: async () => `http://${(await host.run('hostname -i')).stdout.split(/\s/)[0]}:8080`,
       beginOutage: vault.seal,
