@@ -44,7 +44,7 @@ it('ends the secret ID and the access of a running sync, and deletes its stored 
   expect(await run(place, 'upgrade --dry-run')).toContain('delete role and policy plenum-harbour-sync')
   expect([await read(), existsSync(folder)]).toEqual([200, true])
 
-  expect(await run(place, 'upgrade --yes')).toContain('If you ran `plenum sync`')
+  expect(await run(place, 'upgrade --yes')).toContain('If you ran sync')
   expect([await read(), (await logIn()).status, existsSync(folder)]).toEqual([403, 400, false])
   expect(await run(place, 'upgrade')).toContain('already up to date')
 })
