@@ -12,7 +12,7 @@ export const pods = part('pods', 'In every state of the pods, each view of healt
 
 const CHART = { PLENUM_TEST_CHART: "a copy of Airflow's official chart" }
 
-export const contract = part('contract', 'In pods, each promise was kept or has its mark.', { ...CLUSTER, ...CHART })
+export const contract = part('contract', 'In pods, each promise was kept.', { ...CLUSTER, ...CHART })
 
 export const kubernetes = part(
   'kubernetes',

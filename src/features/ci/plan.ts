@@ -25,6 +25,8 @@ import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
+import { withDefaultBackend } from '../../core/runtime/backend-choice.ts'
+import { withOwnStoreWrites } from '../../core/runtime/own-store.ts'
 import { type OpenHub, problemOf, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireCommittedFiles } from './committed-files.ts'
 import { filesAt, locateInRepository } from './repository.ts'
@@ -114,7 +116,12 @@ function baseOf(open: OpenHub, options: BranchOptions): Revision | 'absent' | 'b
   if (bytes === undefined) return 'absent'
   const text = decodeLossy({ bytes: Buffer.from(bytes) })
   const loaded = loadHub({ file, text, env, files, references: 'unchecked', environment })
-  if (loaded.kind === 'hub') return { hub: loaded.hub, env, files }
+  if (loaded.kind === 'hub') {
+    const target = loaded.hub.environments.get(environment)
+    // The roles depend on these defaults, which `openHub` gave this branch.
+    const { hub } = target ? withOwnStoreWrites(withDefaultBackend({ ...open, hub: loaded.hub, target })) : loaded
+    return { hub, env, files }
+  }
   // The target branch has errors. Warn instead of failing, because this pull request may be the one that fixes them.
   warn(
     options.observer,
