@@ -117,9 +117,9 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(await inTask(`in_handler('${PAGER}', 'up_for_retry')`)).toBe('pager')
     expect(await inTask(`in_handler('${PAGER}', 'success')`)).toEqual(failure('is sealed'))
     expect(await inTask(`in_handler('Variable.get("spare")')`)).toEqual(failure('is sealed'))
-    expect(await inTask(`in_handler('connection("other")')`)).toEqual(failure('set AIRFLOW_CONN_OTHER'))
+    expect(await inTask(`in_handler('connection("other")')`)).toEqual(failure('plenum add alert other'))
     const garbled = await inTask(`in_handler('connection("garbled")')`)
-    expect(garbled).toEqual(failure('reading AIRFLOW_CONN_GARBLED raised ValueError'))
+    expect(garbled).toEqual(failure('AIRFLOW_CONN_GARBLED raised ValueError'))
     expect(garbled).not.toContain('kanary')
   })
 
