@@ -38,3 +38,14 @@ it.each([
   expect(refusedReader({ ...ENTRY, sharedWith }, given)).toBeUndefined()
   expect(refusedReader(ENTRY, given) === undefined).toBe(sharedWith === undefined)
 })
+
+it("shares the connections of a task's alerts, which the DAG processor sends if the task is killed", () => {
+  const at = { file: 'dags/cranes/a.py', line: 1 }
+  const alerts = [
+    { kind: 'connection', id: 'pager', ...at },
+    { kind: 'email', id: '*', ...at },
+  ]
+  const given = code('dags/cranes/a.py', DAG, {}, { alerts })
+  const sharing = ['pager', 'smtp_default', 'db'].map((id) => sharingFor({ ...ENTRY, id }, given))
+  expect(sharing).toEqual(['all', 'all', undefined])
+})

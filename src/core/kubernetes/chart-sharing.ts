@@ -34,16 +34,17 @@ type Entry = Pick<DeclaredEntry, 'id' | 'project'> & { readonly kind: DeclaredEn
 export function readersOf({ kind, id }: Entry, code: Code): EntryConsumer[] {
   if (kind === 'secret') return []
   const isOption = kind === 'connection' && code.config.includes(JSON.stringify(id))
+  const isForEmail = kind === 'connection' && id === 'smtp_default'
   const uses = code.uses.filter(
     (use) => use.kind === kind && use.isInScript !== true && /[^*]/.test(use.id) && matchesText(use.id, id),
   )
   return [
     ...(isOption ? [{ team: undefined, why: "an option in the chart's config" }] : []),
     ...uses.flatMap((use) => readersOfUse(use, code)),
-    // The DAG processor runs a DAG's callbacks, and those of a task that was killed.
+    // The DAG processor runs a DAG's callbacks, and sends the alerts of a task that was killed.
     ...(code.alerts ?? [])
-      .filter((one) => one.kind === kind && one.id === id)
-      .map(({ file, line }) => ({ team: undefined, why: `a failure callback (${file}:${line})` })),
+      .filter((one) => (one.kind === 'email' ? isForEmail : one.kind === kind && one.id === id))
+      .map(({ file, line }) => ({ team: undefined, why: `a failure's alert (${file}:${line})` })),
   ]
 }
 

@@ -96,6 +96,7 @@ alerts = {
     "email": "oncall@example.com",
     "on_failure_callback": [lambda _: page("row_pager", "database"), lambda _: page("pager", "callback"), Pager()],
 }
+# As a keyword argument, this callback would make adopt share every entry of this file with the DAG processor.
 of_dag = {"on_failure_callback": lambda _: page("pager", "DAG callback")}
 with DAG("alerting", schedule=None, is_paused_upon_creation=False, default_args=alerts, **of_dag):
     look_up()
