@@ -151,7 +151,7 @@ it('a connection that is saved in Airflow reaches the next task, and only the AP
   expect(await save()).toMatch(/ 201$/)
   const { log, ...task } = await nextTask()
   expect(task, log).toMatchObject({ state: 'success', login: 'porter' })
-  expect(await api('GET', 'plenum/entries')).toMatch(/"configured": true.* 200$/)
+  expect(await api('GET', 'api/v2/connections')).toMatch(/"connection_id":"warehouse".* 200$/)
   await user.run('printf replaced | plenum set warehouse password --yes')
   const again = await output('plenum adopt --yes --allow-dirty --skip proof --json')
   expect(JSON.parse(again).vault, again).toEqual([])
