@@ -18,7 +18,7 @@ from typing import Any
 from airflow.providers.hashicorp.secrets.vault import VaultBackend as ProviderBackend
 
 from .client import Client, Denied
-from .config import is_health_check, list_beside, setting
+from .config import backend_list, is_health_check, setting
 from .retry import PasswordRejected, Unavailable
 from .spellings import other_spelling
 from .stamp import memory_file
@@ -73,12 +73,7 @@ def answer_task(backend: Any, asked: str) -> Any:
 
 
 def _wanted() -> list[str]:
-    """A copy of the package has the list as a file, and the wheel as a setting."""
-    try:
-        listed = list_beside(__file__, "alert_connections.json").read_text(encoding="utf-8")
-    except FileNotFoundError:
-        listed = setting("plenum", "alert_connections")
-    ids: list[str] = json.loads(listed or "[]")
+    ids: list[str] = json.loads(backend_list("alert_connections") or "[]")
     # Production's bundles are often in no file that adopt sees.
     for bundle in json.loads(setting("dag_processor", "dag_bundle_config_list") or "[]"):
         given = [value for key, value in bundle.get("kwargs", {}).items() if key.endswith("conn_id") and value]

@@ -30,6 +30,17 @@ def list_beside(module: str, name: str) -> Path:
     return Path(POD_FOLDER, name) if IS_IN_POD else Path(module).with_name(name)
 
 
+def backend_list(name: str) -> str:
+    """
+    Returns the JSON of one of the backend's lists, or an empty string. A copy of the package has it as a file, which is
+    read each time so that a change needs no restart. The wheel has it as a setting.
+    """
+    try:
+        return list_beside(__file__, f"{name}.json").read_text(encoding="utf-8")
+    except FileNotFoundError:
+        return setting("plenum", name)
+
+
 def is_health_check() -> bool:
     """Whether this process must pass while Vault is down: a liveness probe, or the image's wait for the database."""
     words = sys.argv[1:]

@@ -8,21 +8,13 @@ from __future__ import annotations
 
 import json
 
-from .config import list_beside, setting
+from .config import backend_list
 
 
 def other_spelling(kind: str, name: object) -> str | None:
     """Returns the ID of the marked entry that `name` spells differently."""
-    ids: list[str] = json.loads(_listed() or "{}").get(kind, [])
+    ids: list[str] = json.loads(backend_list("case_insensitive") or "{}").get(kind, [])
     if name in ids:
         return None
     # Airflow upper-cases an ID in the same way to get the name of its environment variable.
     return next((one for one in ids if one.upper() == str(name).upper()), None)
-
-
-def _listed() -> str:
-    """Only a copy of the package has the file. It is read each time, so that a change needs no restart."""
-    try:
-        return list_beside(__file__, "case_insensitive.json").read_text(encoding="utf-8")
-    except FileNotFoundError:
-        return setting("plenum", "case_insensitive")
