@@ -100,8 +100,8 @@ export interface SettingsOptions extends BackendOptions {
   readonly packageFolder?: string | undefined
   /** The entries that Plenum's backend also finds under another spelling. */
   readonly caseInsensitive?: readonly { readonly kind: string; readonly id: string }[] | undefined
-  /** The connections that Plenum's backend keeps in memory. */
-  readonly alertConnections?: readonly string[] | undefined
+  /** The entries that Plenum's backend keeps in memory. */
+  readonly alerts?: readonly string[] | undefined
 }
 
 /** `plenum` uses Plenum's class where there is a `packageFolder`. With `wheel`, the user installs the package. */
@@ -189,18 +189,18 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
   }
 }
 
-export type BackendLists = Pick<SettingsOptions, 'caseInsensitive' | 'alertConnections'>
+export type BackendLists = Pick<SettingsOptions, 'caseInsensitive' | 'alerts'>
 
 /** Returns the lists that Plenum's backend reads, as JSON. An empty list is undefined. */
 export function backendLists({
   caseInsensitive = [],
-  alertConnections = [],
-}: BackendLists): Record<'case_insensitive' | 'alert_connections', string | undefined> {
+  alerts = [],
+}: BackendLists): Record<'case_insensitive' | 'alerts', string | undefined> {
   const idsOf = (kind: string): string[] => caseInsensitive.flatMap((one) => (one.kind === kind ? one.id : []))
   const byKind = { connection: idsOf('connection'), variable: idsOf('variable') }
   return {
     case_insensitive: caseInsensitive.length === 0 ? undefined : inOneLine(byKind),
-    alert_connections: alertConnections.length === 0 ? undefined : inOneLine(alertConnections),
+    alerts: alerts.length === 0 ? undefined : inOneLine(alerts),
   }
 }
 

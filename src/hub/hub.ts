@@ -318,8 +318,8 @@ export interface Hub {
     readonly options: ReadonlyMap<string, string>
     /** Undefined if plenum.yaml does not choose, which means `provider`. */
     readonly backend?: BackendChoice | undefined
-    /** The IDs of the connections that Airflow keeps in memory for alerts. An environment need not have them all. */
-    readonly alertConnections?: readonly string[] | undefined
+    /** The entries that Airflow keeps in memory for alerts, as `ID` or `variable:ID`. An environment need not have them all. */
+    readonly alerts?: readonly string[] | undefined
     /** Whether the compose file refers to `.plenum/compose`. Default: false. */
     readonly compose?: boolean | undefined
     /** The URL of Plenum's web UI, which the Airflow plugin links to. */

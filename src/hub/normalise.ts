@@ -470,7 +470,6 @@ function credential(written: WrittenCredential, folder: string): Reference {
 
 function airflowOf({
   options = {},
-  alert_connections: alertConnections,
   ui_url: uiUrl,
   snowflake_provider: snowflakeProvider,
   ...rest
@@ -478,7 +477,6 @@ function airflowOf({
   return {
     ...rest,
     options: new Map(Object.entries(options)),
-    ...(alertConnections && { alertConnections }),
     ...(uiUrl === undefined ? {} : { uiUrl }),
     ...(snowflakeProvider === undefined ? {} : { snowflakeProvider }),
   }

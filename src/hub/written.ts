@@ -138,7 +138,7 @@ export interface WrittenHub {
     readonly snowflake_provider?: string | undefined
     readonly options?: Readonly<Record<string, string>> | undefined
     readonly backend?: Hub['airflow']['backend']
-    readonly alert_connections?: readonly string[] | undefined
+    readonly alerts?: readonly string[] | undefined
     readonly compose?: boolean | undefined
     readonly ui_url?: string | undefined
   }

@@ -1,4 +1,4 @@
-/** The copies that a running Airflow keeps of the alerts' connections. */
+/** The copies that a running Airflow keeps of the alerts' entries. */
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -12,7 +12,7 @@ airflow:
   version: "${line}"
   provider: "${line === '3.4' ? '4.8' : '4.7.1'}"
   backend: plenum
-  alert_connections: [pager, only_in_production]
+  alerts: [pager, only_in_production]
 environments:
   dev: { vault: { address: "${address}" }, airflow_location: { command: ["${pythonOf(line)}"] } }
 projects:

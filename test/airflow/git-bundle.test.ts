@@ -16,13 +16,14 @@ const provider = join(cache, 'git-provider')
 
 const hubText = (_: string, address: string) => `version: 1
 hub: quay
-airflow: { version: "${LINE}", provider: "4.8", backend: plenum, alert_connections: [pager] }
+airflow: { version: "${LINE}", provider: "4.8", backend: plenum, alerts: [pager, variable:token] }
 environments:
   dev: { vault: { address: "${address}" }, airflow_location: { command: ["${pythonOf(LINE)}"] } }
 projects:
   shop:
     connections:
       pager: { conn_type: http, host: right, password: { generate: {} } }
+    variables: { token: kept }
 `
 
 it('sends the alerts of a DAG from git, also from a worker that starts in the outage', {
@@ -88,7 +89,7 @@ it('sends the alerts of a DAG from git, also from a worker that starts in the ou
       readdirSync(join(home, 'got')).map((name) => [name, readFileSync(join(home, 'got', name), 'utf8')]),
     )
   await vi.waitFor(() => expect(got().dag, processor.said() + scheduler.said()).toBeTruthy(), PATIENT)
-  await expect.poll(got, { timeout: 60_000 }).toEqual({ callback: 'pager right', dag: 'pager right' })
+  await expect.poll(got, { timeout: 60_000 }).toEqual({ callback: 'pager right kept', dag: 'pager right kept' })
   expect(scheduler.said()).toContain('no copy of the alerts')
   expect(processor.process.exitCode).toBeNull()
 })

@@ -205,7 +205,7 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   expect(await envOf('till@shop')).toMatch(/^API_KEY=".+"\n$/)
   expect(await envOf('teller@bank')).toMatch(/^#.*\n$/)
   expect((await host.run(`cd /var/lib/${UNIT}; LC_ALL=C ls */secret_id`)).stdout).toBe(
-    'airflow-writer/secret_id\nairflow/secret_id\nproject-shop/secret_id\n',
+    'airflow-page/secret_id\nairflow-writer/secret_id\nairflow/secret_id\nproject-shop/secret_id\n',
   )
   expect((await inClone(`find . ! -user deploy; find /etc/${UNIT} -writable`)).stdout).toBe('')
   const writing = `/var/lib/${UNIT}/api-server/backend_kwargs.json`

@@ -112,7 +112,7 @@ export function needsPackage({ hub }: OpenHub, { purpose }: HubRole): boolean {
 
 export function backendListsFor({ hub }: OpenHub, { purpose }: HubRole): BackendLists {
   const caseInsensitive = caseInsensitiveEntries(hub).filter((entry) => isMeantFor(purpose, entry))
-  return { caseInsensitive, alertConnections: hub.airflow.alertConnections }
+  return { caseInsensitive, alerts: hub.airflow.alerts }
 }
 
 /**

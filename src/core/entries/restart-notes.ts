@@ -5,7 +5,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { servesContainers } from '../runtime/served.ts'
 import { updateHint } from '../kubernetes/hub-pods.ts'
-import { keptCopyNotes } from './alert-connections.ts'
+import { keptCopyNotes } from './alert-list.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { WHOLE_URL } from '../../base/text/whole-url.ts'
 

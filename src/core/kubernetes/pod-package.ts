@@ -41,8 +41,8 @@ export function podPackage(
     lookupFoldersOf(hub, purpose, 'connection')[0],
     listedVariables(hub, purpose),
   ])
-  const { alertConnections } = hub.airflow
-  const ofBackend = backendLists({ caseInsensitive: caseInsensitiveEntries(hub), alertConnections })
+  const { alerts } = hub.airflow
+  const ofBackend = backendLists({ caseInsensitive: caseInsensitiveEntries(hub), alerts })
   // The keys never change, because `kubectl apply` does not remove a key that has left `stringData`.
   const lists = {
     [KWARGS_FILE]: jsonText(platform ? platformKwargs(options, platform) : {}),
@@ -51,7 +51,7 @@ export function podPackage(
       teams.length === 0 ? undefined : Object.fromEntries(ofTeams),
     ),
     'case_insensitive.json': `${ofBackend.case_insensitive ?? '{}'}\n`,
-    'alert_connections.json': `${ofBackend.alert_connections ?? '[]'}\n`,
+    'alerts.json': `${ofBackend.alerts ?? '[]'}\n`,
     'plugin.json': pluginText(pluginSettings(open, servesPage(open, central)), options),
   }
   // The chart renders these texts as templates.

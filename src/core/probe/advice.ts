@@ -6,6 +6,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
+import { readListed } from '../entries/alert-list.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { differingFields } from '../verify/digest.ts'
 import { type Answered, subjectOf } from './answer.ts'
@@ -98,12 +99,12 @@ function adviceFor(
   if (pages !== undefined) found.push({ code: 'airflow-pages', workload, ...pages })
   const unguarded = guardFinding(hub, answer)
   if (unguarded !== undefined) found.push({ code: 'airflow-backend', workload, ...unguarded })
-  for (const id of answer.oldAlertCopies ?? [])
+  for (const { kind, id } of (answer.oldAlertCopies ?? []).map(readListed))
     found.push({
       code: 'airflow-old-connection',
       state: 'problem',
       workload,
-      message: `Airflow started before connection ${visible(id)} changed, and keeps the old one for alerts, DAG bundles and remote logging`,
+      message: `Airflow started before ${kind} ${visible(id)} changed, and keeps the old one for alerts, DAG bundles and remote logging`,
       hint: 'restart Airflow',
     })
   const masking = maskingWarning(airflow)

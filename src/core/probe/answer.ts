@@ -128,7 +128,7 @@ export interface Answered {
     | undefined
   /** Reported only in a trial. */
   readonly pythonPath?: string | undefined
-  /** The connections of which a running component keeps an outdated copy for alerts. */
+  /** The entries of which a running component keeps an outdated copy for alerts. */
   readonly oldAlertCopies?: readonly string[] | undefined
   /** The options among the lookups that this Airflow can read from a secrets backend. */
   readonly secretOptions?: readonly string[] | undefined

@@ -19,7 +19,7 @@ import {
   writtenPlaces,
 } from '../../core/entries/declarations.ts'
 import { isRevokedVersion } from '../../hub/formats/marks.ts'
-import { keptCopyNotes } from '../../core/entries/alert-connections.ts'
+import { keptCopyNotes } from '../../core/entries/alert-list.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'

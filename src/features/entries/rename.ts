@@ -42,7 +42,7 @@ import { oldRowNotes } from './old-row.ts'
 import { readContent } from '../../core/entries/content.ts'
 import { allCopiers, writtenPlaces } from '../../core/entries/declarations.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
-import { isKeptInMemory, withAlertConnections } from '../../core/entries/alert-connections.ts'
+import { isKeptInMemory, listedAs, withAlerts } from '../../core/entries/alert-list.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { findNamed } from '../../core/entries/env-vars.ts'
 import { inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
@@ -253,7 +253,7 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
     const { file, keys } = envVarPath(hub, entry.declared.project, one.name)
     edits.edit(file, (text) => setValue(text, [...keys, entry.kind], name))
   }
-  return isKeptInMemory(hub, entry) ? withAlertConnections(edits, [name]) : edits
+  return isKeptInMemory(hub, entry) ? withAlerts(edits, [listedAs({ ...entry, id: name })]) : edits
 }
 
 /**

@@ -38,7 +38,7 @@ import { isUser, type Login } from './subject.ts'
 import { fieldsWithRevokedValues, rememberValues, valuesNotRecorded } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
 import { withLease } from '../../core/lease/lease.ts'
-import { isKeptInMemory } from '../../core/entries/alert-connections.ts'
+import { isKeptInMemory } from '../../core/entries/alert-list.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {

@@ -1,5 +1,5 @@
 /** Every migration, in the order in which their steps run. */
-import { listAlertConnections } from './alerts.ts'
+import { listAlerts } from './alerts.ts'
 import { upgradeBackend } from './backend.ts'
 import { rewireChart } from './chart.ts'
 import { moveOwnStore } from './compose/move-store.ts'
@@ -15,7 +15,7 @@ export const MIGRATIONS: readonly Migration[] = [
   rewireCompose,
   rewireChart,
   upgradeBackend,
-  listAlertConnections,
+  listAlerts,
   deleteSyncRole,
   upgradeVault,
 ]

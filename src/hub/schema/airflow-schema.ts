@@ -35,13 +35,13 @@ const section = z
       description:
         "The secrets backend. Plenum's fails a lookup while Vault is unavailable. With `plenum`, Plenum delivers it. With `wheel`, you install the package plenum-airflow. With `provider`, tasks get old values or defaults during an outage. Default: `plenum`, once Airflow can import it.",
     }),
-    alert_connections: z
+    alerts: z
       .array(nonEmpty)
       .optional()
       .meta({
         description:
-          "The connections that failure callbacks, notifiers, e-mail, DAG bundles and remote logging use. Plenum's backend keeps a copy of each in memory, so that alerts are sent while Vault is unavailable. `plenum adopt` lists those that it finds.",
-        examples: [['smtp_default', 'slack_default']],
+          "The entries that failure callbacks, notifiers, e-mail, DAG bundles and remote logging use: a connection by its ID, and a variable as `variable:ID`. Plenum's backend keeps a copy of each in memory, so that alerts are sent while Vault is unavailable. `plenum adopt` lists those that it finds.",
+        examples: [['smtp_default', 'variable:telegram_token']],
       }),
     compose: z.boolean().optional().meta({
       description:

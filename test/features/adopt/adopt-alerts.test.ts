@@ -1,4 +1,4 @@
-/** Adopt and `upgrade` record the alerts' connections, and adopt records its exceptions. */
+/** Adopt and `upgrade` record the alerts' entries, and adopt records its exceptions. */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -18,8 +18,8 @@ AIRFLOW__LOGGING__REMOTE_LOG_CONN_ID=logs
 `
 const DAG = `from airflow import DAG
 from airflow.hooks.base import BaseHook
-from elsewhere import ring
-args = {"email": "oncall@example.com", "on_failure_callback": lambda _: BaseHook.get_connection("bell")}
+from elsewhere import ring; from airflow.models import Variable
+args = {"email": "oncall@example.com", "on_failure_callback": lambda _: (BaseHook.get_connection("bell"), Variable.get("room"))}
 DAG("pit", default_args=args, on_failure_callback=ring)
 `
 const LINES = 'AIRFLOW_CONN_BELL=http://:kanary-5@bell\nAIRFLOW_CONN_SLACK_DEFAULT=http://:kanary-6@chat\n'
@@ -29,13 +29,14 @@ const hubOf = (folder: string) => parse(filesOf(folder)['plenum.yaml'] ?? '')
 it('finds the connections in the code and the settings, not by their names, and says where it cannot', async () => {
   const folder = project({ ...SMALL, '.env': LINES + SETTINGS, 'dags/pit.py': DAG })
   const { notes } = await adopt(folder, OPTIONS)
-  expect(hubOf(folder).airflow.alert_connections).toEqual([
+  expect(hubOf(folder).airflow.alerts).toEqual([
     'bell',
     'git_default',
     'logs',
     'post',
     'repo',
     'smtp_default',
+    'variable:room',
   ])
   expect(filesOf(folder)['.env']).not.toContain('kanary')
   expect(notes.map(({ text }) => text)).toContainEqual(expect.stringMatching(/^Cannot tell .* dags\/pit.py:5 /))
@@ -51,7 +52,7 @@ it('keeps to an exception in later runs', async () => {
   expect(filesOf(folder)['.env']).toMatch(/kanary-5[^]*kanary-7/)
   expect(hubOf(folder)).toMatchObject({
     adopt_except: ['bell', 'gate'],
-    airflow: { alert_connections: ['smtp_default'] },
+    airflow: { alerts: ['smtp_default', 'variable:room'] },
   })
 })
 
@@ -62,18 +63,20 @@ airflow: { version: "3.3", provider: "4.8", backend: plenum }
 projects:
   main:
     connections: { bell: { conn_type: http, host: bell }, gate: { conn_type: http, host: gate } }
+    variables: { room: north }
 `
   const folder = project({ 'plenum.yaml': hub, 'dags/pit.py': DAG })
   writeFileSync(join(folder, 'host'), 'other')
   const set = () => whileUp(folder, 'set gate host --from-file host --dry-run')
   await whileUp(folder, 'apply --yes')
-  expect(await whileUp(folder, 'upgrade --yes')).toContain('list bell, smtp_default under')
+  expect(await whileUp(folder, 'upgrade --yes')).toContain('list bell, smtp_default, variable:room under')
   expect(await set()).not.toContain('restart')
   await whileUp(folder, 'add alert tried --dry-run', 'add alert gate')
-  const list = join(folder, '.plenum/credentials/dev/airflow/plenum_airflow/alert_connections.json')
-  expect(JSON.parse(readFileSync(list, 'utf8'))).toEqual(['bell', 'smtp_default', 'gate'])
+  const list = join(folder, '.plenum/credentials/dev/airflow/plenum_airflow/alerts.json')
+  expect(JSON.parse(readFileSync(list, 'utf8'))).toEqual(['bell', 'smtp_default', 'variable:room', 'gate'])
   expect(await set()).toMatch(/keeps the old gate .*: restart it/)
   expect(await whileUp(folder, 'remove gate --dry-run')).toContain('keeps the old gate')
-  await whileUp(folder, 'rename gate door --yes')
-  expect(hubOf(folder).airflow.alert_connections).toContain('door')
+  expect(await whileUp(folder, 'remove room --dry-run')).toContain('keeps the old room')
+  await whileUp(folder, 'rename gate door --yes', 'rename room hall --yes', 'add alert variable:floor')
+  expect(hubOf(folder).airflow.alerts.slice(-3)).toEqual(['door', 'variable:hall', 'variable:floor'])
 })

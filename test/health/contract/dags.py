@@ -79,6 +79,11 @@ def page(conn_id, sender):
     tell(f"http://{found.host}:{found.port}", "alert", sender)
 
 
+def chat(context):
+    """The first variable is in Vault, the second is a row, and the third is nowhere."""
+    tell(Variable.get("chat_webhook_url"), Variable.get("chat_path"), Variable.get("chat_text", "variables"))
+
+
 class Pager(BaseNotifier):
     def notify(self, context):
         page("pager", "notifier")
@@ -94,7 +99,7 @@ with DAG("quiet", schedule=None, is_paused_upon_creation=False):
 
 alerts = {
     "email": "oncall@example.com",
-    "on_failure_callback": [lambda _: page("row_pager", "database"), lambda _: page("pager", "callback"), Pager()],
+    "on_failure_callback": [lambda _: page("row_pager", "database"), lambda _: page("pager", "callback"), Pager(), chat],
 }
 # As a keyword argument, this callback would make adopt share every entry of this file with the DAG processor.
 of_dag = {"on_failure_callback": lambda _: page("pager", "DAG callback")}

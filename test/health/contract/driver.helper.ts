@@ -98,11 +98,15 @@ export const putCode = (home: string): string =>
   `mkdir -p ${home}/dags ${home}/plugins
 ${put(`${home}/dags/contract.py`, source('dags.py'))}${put(`${home}/plugins/repo_bundle.py`, source('repo_bundle.py'))}`
 
-/** The connections of the alerts, as an Airflow without Plenum has them. */
-export function alertConnections({ host, ports }: Outside): Record<string, string> {
+/** Lists the variables of the DAG's callback, where no adoption reads that code. */
+export const LIST_VARIABLES = 'for id in webhook_url path text; do plenum add alert variable:chat_$id; done'
+
+/** The entries of the alerts, as an Airflow without Plenum has them. */
+export function alertEntries({ host, ports }: Outside): Record<string, string> {
   const extra = { disable_tls: true, disable_ssl: true }
   return {
     AIRFLOW_CONN_PAGER: `http://bell:canary-pager-4711@${host}:${ports.http}`,
+    AIRFLOW_VAR_CHAT_WEBHOOK_URL: `http://${host}:${ports.http}`,
     AIRFLOW_CONN_SMTP_DEFAULT: JSON.stringify({
       conn_type: 'smtp',
       host,

@@ -60,7 +60,7 @@ async function saved(trial: Trial, name: Lookup, path: string, body: (value: str
 
 const [SAVED, REFUSED] = ['saved, and the task gets the new value', 'refused, and the task gets the old value']
 
-const ALERTS = ['DAG callback', 'callback', 'e-mail', 'notifier']
+const ALERTS = ['DAG callback', 'callback', 'e-mail', 'notifier', 'variables']
 
 export const PROMISES = {
   switchOver: {

@@ -146,7 +146,7 @@ export class Trial {
       INSERT INTO connection (conn_id, conn_type, host, port, password, is_encrypted, is_extra_encrypted) VALUES
         ('shop', 'http', 'shop.example.com', NULL, 'old row', false, false),
         ('row_pager', 'http', '${host}', ${ports.http}, NULL, false, false);
-      INSERT INTO variable (key, val, is_encrypted) VALUES ('till_token', 'old row', false)`)
+      INSERT INTO variable (key, val, is_encrypted) VALUES ('till_token', 'old row', false), ('chat_path', 'alert', false)`)
     try {
       return await work()
     } finally {

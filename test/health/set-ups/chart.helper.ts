@@ -5,7 +5,7 @@ import { basename, join, resolve } from 'node:path'
 import { expect } from 'vitest'
 import { parse, parseDocument, stringify } from 'yaml'
 import {
-  alertConnections,
+  alertEntries,
   emptyHub,
   newProductionHub,
   put,
@@ -94,7 +94,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
     mkdirSync(join(hub.cwd, 'logs'))
     chmodSync(join(hub.cwd, 'logs'), 0o777)
     const base = parse(readFileSync(join(import.meta.dirname, '../../kubernetes/harbour/values.yaml'), 'utf8'))
-    const { AIRFLOW_CONN_PAGER, AIRFLOW_CONN_SMTP_DEFAULT } = alertConnections(outside)
+    const { AIRFLOW_CONN_SMTP_DEFAULT, ...pagers } = alertEntries(outside)
     const mail = isAirflow2
       ? {
           AIRFLOW__SMTP__SMTP_HOST: HOST,
@@ -102,7 +102,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
           AIRFLOW__SMTP__SMTP_STARTTLS: 'false',
         }
       : { AIRFLOW_CONN_SMTP_DEFAULT }
-    const variables = { ...SETTINGS, ...OWN_ENVIRONMENT, AIRFLOW_CONN_PAGER, ...mail, CONNECTION_CHECK_MAX_COUNT: '0' }
+    const variables = { ...SETTINGS, ...OWN_ENVIRONMENT, ...pagers, ...mail, CONNECTION_CHECK_MAX_COUNT: '0' }
     const [version, web] = isAirflow2 ? ['2.11.2', 'webserver'] : ['3.4.1', 'api-server']
     const values = {
       ...base,

@@ -7,7 +7,7 @@ import { dockerGateway } from '../../containers/engine.helper.ts'
 import { userWith } from '../../containers/user.helper.ts'
 import { startSealableVault } from '../../support/sealable-vault.helper.ts'
 import {
-  alertConnections,
+  alertEntries,
   type Driver,
   envFile,
   type Later,
@@ -104,7 +104,7 @@ async function newProject(later: Later, variables = {}): Promise<Omit<Driver, 'b
     shell,
     `rm dags/*; mkdir config logs
     sed -i '/^  airflow-triggerer:/,+3d' docker-compose.yaml
-    ${putCode('.')}${put('.env', envFile({ ...own, ...variables, ...SETTINGS, ...alertConnections(outside) }))}
+    ${putCode('.')}${put('.env', envFile({ ...own, ...variables, ...SETTINGS, ...alertEntries(outside) }))}
     printf '%s\\n' .env __pycache__ config logs >.gitignore
     git init -q && git add . && ${COMMIT} start`,
   )

@@ -2,7 +2,8 @@
 import { stringify } from 'yaml'
 import { newSite } from '../../containers/hosts.helper.ts'
 import {
-  alertConnections,
+  alertEntries,
+  LIST_VARIABLES,
   databaseUrl,
   emptyHub,
   envFile,
@@ -47,7 +48,7 @@ export const JOINED_HOST: SetUp = {
     const settings = envFile({
       ...SETTINGS,
       ...OWN_ENVIRONMENT,
-      ...alertConnections(outside),
+      ...alertEntries(outside),
       AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: databaseUrl(outside),
     })
     const units = COMPONENTS.map((name) => put(`/etc/systemd/system/airflow-${name}.service`, unitOf(name)))
@@ -69,9 +70,12 @@ export const JOINED_HOST: SetUp = {
             VAULT_TOKEN=${vault.token} plenum adopt -e prod --overwrite --yes --trust`),
       },
       async launch() {
-        await succeed(shell, 'plenum add alert pager; plenum add alert smtp_default; plenum apply --yes')
+        await succeed(
+          shell,
+          `plenum add alert pager; plenum add alert smtp_default; ${LIST_VARIABLES}; plenum apply --yes`,
+        )
         await host.run('plenum credentials join --yes', { stdin: await invitation() })
-        await host.run('sed -i /^AIRFLOW_CONN_/d /etc/default/airflow')
+        await host.run('sed -i -e /^AIRFLOW_CONN_/d -e /^AIRFLOW_VAR_CHAT/d /etc/default/airflow')
         await restart()
       },
       restart,

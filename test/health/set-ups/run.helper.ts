@@ -6,7 +6,8 @@ import { type Child, startChild } from '../../airflow/child.helper.ts'
 import { freePort } from '../../ports.helper.ts'
 import { PLENUM_IN_SHELL } from '../../support/plenum.helper.ts'
 import {
-  alertConnections,
+  alertEntries,
+  LIST_VARIABLES,
   databaseUrl,
   newHub,
   put,
@@ -58,7 +59,10 @@ export const plenumRun = (line: AirflowLine | '3.3'): SetUp => ({
     // `plenum run` takes over from a server that stops, so only a sealed one is an outage.
     const headers = { 'X-Vault-Token': await succeed(shell, 'plenum server generate-root') }
     const { key } = JSON.parse(await succeed(shell, `${up} >&2; cat ~/.config/plenum/unseal/*.json`))
-    const { AIRFLOW_CONN_PAGER: pager, AIRFLOW_CONN_SMTP_DEFAULT: smtp_default } = alertConnections(outside)
+    const entries = alertEntries(outside)
+    const { AIRFLOW_CONN_PAGER: pager, AIRFLOW_CONN_SMTP_DEFAULT: smtp_default } = entries
+    const webhook = `printf ${entries.AIRFLOW_VAR_CHAT_WEBHOOK_URL} | plenum add variable chat_webhook_url --yes`
+    await succeed(shell, `${webhook}; ${LIST_VARIABLES}`)
     for (const [id, uri] of Object.entries(isAirflow2 ? { pager } : { pager, smtp_default }))
       await succeed(shell, `printf '${uri}' | plenum add connection ${id} --yes; plenum add alert ${id}`)
     const send = async (path: string, body = {}) => {

@@ -1,5 +1,5 @@
 """
-Keeps a copy of each connection that an alert or a DAG bundle needs during an outage.
+Keeps a copy of each connection and variable that an alert or a DAG bundle needs during an outage.
 
 Invariants: the copies are in memory, and not in `AIRFLOW_CONN_*`, where Airflow would find one after its entry has been
 removed. Reading them never fails a process, and holds it up for one short timeout at most.
@@ -29,7 +29,7 @@ MEMORY_FILE, INHERITED = "plenum_alerts", "PLENUM_ALERT_COPIES"
 ASKING = "__plenum_alert__"
 TIMEOUT, PAUSE_SECONDS = (2, 3), 30
 
-# By place in Vault, and then by ID. None means that Vault has no such entry for this role.
+# By place in Vault, and then by `ID` or `variable:ID`. A copy is empty if Vault has no such entry, and None after a denial.
 copies: dict[str, dict[str, Any]] = {}
 _state: dict[str, Any] = {"next": -math.inf}
 
@@ -45,35 +45,53 @@ def keep_copies(backend: Any) -> None:
     _fill()
 
 
-def copy_of(backend: Any, conn_id: str) -> Any:
-    return _connection(backend, conn_id, copies.get(_place(backend), {}).get(conn_id))
+def listed_as(kind: str, name: str) -> str:
+    return name if kind == "connection" else f"{kind}:{name}"
 
 
-def from_api_server(conn_id: str) -> Any:
-    """For a task pod or a worker of Airflow 3 that started during the outage."""
+def copy_of(backend: Any, kind: str, name: str) -> Any:
+    return copies.get(_place(backend), {}).get(listed_as(kind, name))
+
+
+def value_of(backend: Any, kind: str, name: str, data: Any) -> Any:
+    if not data:
+        return None
+    if kind == "variable":
+        return data.get("value")
+    return backend.deserialize_connection(name, data.get("conn_uri") or json.dumps(data))
+
+
+def from_api_server(kind: str, name: str) -> Any:
+    """For Airflow 3, where a task cannot read rows, and has no copies if its worker started during the outage."""
     runner = sys.modules.get("airflow.sdk.execution_time.task_runner")
     module = sys.modules.get("airflow.sdk.execution_time.secrets.execution_api")
-    if module is None or getattr(runner, "SUPERVISOR_COMMS", None) is None or conn_id not in _wanted():
+    if module is None or getattr(runner, "SUPERVISOR_COMMS", None) is None or listed_as(kind, name) not in _wanted():
         return None
-    found = module.ExecutionAPISecretsBackend().get_connection(ASKING + conn_id)
-    if found is not None:
-        found.conn_id = conn_id
+    found = getattr(module.ExecutionAPISecretsBackend(), "get_" + kind)(ASKING + name)
+    if found is not None and kind == "connection":
+        found.conn_id = name
     return found
 
 
-def answer_task(backend: Any, asked: str) -> Any:
+def answer_task(backend: Any, kind: str, asked: str, **rest: Any) -> Any:
     """Any task can ask, so Vault's answer comes first."""
-    conn_id = asked[len(ASKING) :]
-    if conn_id not in _wanted():
+    name = asked[len(ASKING) :]
+    listed = listed_as(kind, name)
+    if listed not in _wanted():
         return None
     try:
-        return _connection(backend, conn_id, _read(backend, [conn_id])[conn_id])
+        data = _read(backend, [listed])[listed]
     except Unavailable:
-        return copy_of(backend, conn_id)
+        data = copy_of(backend, kind, name)
+    if kind == "variable" and data == {}:
+        from airflow.secrets.metastore import MetastoreBackend
+
+        return MetastoreBackend().get_variable(name, **rest)
+    return value_of(backend, kind, name, data)
 
 
 def _wanted() -> list[str]:
-    ids: list[str] = json.loads(backend_list("alert_connections") or "[]")
+    ids: list[str] = json.loads(backend_list("alerts") or "[]")
     # Production's bundles are often in no file that adopt sees.
     for bundle in json.loads(setting("dag_processor", "dag_bundle_config_list") or "[]"):
         given = [value for key, value in bundle.get("kwargs", {}).items() if key.endswith("conn_id") and value]
@@ -97,7 +115,7 @@ def _fill() -> None:
         # The text of any other error may quote a response.
         why = error if isinstance(error, Unavailable) else type(error).__name__
         if not _state.get("has_warned"):
-            sys.stderr.write(f"plenum: this process has no copy of the alerts' connections yet: {why}\n")
+            sys.stderr.write(f"plenum: this process has no copy of the alerts' entries yet: {why}\n")
         _state["has_warned"] = True
         return
     copies.setdefault(_place(backend), {}).update(found)
@@ -119,24 +137,21 @@ def _inherit() -> None:
 
 
 def _place(backend: Any) -> str:
-    return repr([*map(backend._kwargs.get, ("url", "namespace", "mount_point", "connections_path"))])
+    return repr([*map(backend._kwargs.get, ("url", "namespace", "mount_point", "connections_path", "variables_path"))])
 
 
 def _read(backend: Any, ids: list[str]) -> dict[str, Any]:
     """Uses none of Airflow's models, which cannot be imported while Airflow loads its configuration."""
     backend._reload()
     client = Client(ProviderBackend(**{**backend._kwargs, "timeout": TIMEOUT}).vault_client)
-    given = backend.connections_path or []
-    folders = [given] if isinstance(given, str) else given
 
-    def read(conn_id: str) -> Any:
-        names = filter(None, (conn_id, other_spelling("connection", conn_id)))
+    def read(listed: str) -> Any:
+        kind, own = listed.split(":", 1) if listed.startswith("variable:") else ("connection", listed)
+        given = getattr(backend, kind + "s_path") or []
+        folders = [given] if isinstance(given, str) else given
+        names = filter(None, (own, other_spelling(kind, own)))
         with suppress(Denied):
             found = (client.get_secret(f"{folder}/{name}") for name in names for folder in folders)
-            return next(filter(None, found), None)
+            return next(filter(None, found), {})
 
-    return {conn_id: read(conn_id) for conn_id in ids}
-
-
-def _connection(backend: Any, conn_id: str, data: Any) -> Any:
-    return data and backend.deserialize_connection(conn_id, data.get("conn_uri") or json.dumps(data))
+    return {listed: read(listed) for listed in ids}

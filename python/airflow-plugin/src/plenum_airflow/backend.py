@@ -2,7 +2,7 @@
 The provider's secrets backend, changed so that a lookup returns Vault's answer or fails.
 
 Airflow builds the backend while it imports its configuration, so the constructor uses no models. It uses the
-network only in a DAG processor that is starting, and to read the connections for alerts.
+network only in a DAG processor that is starting, and to read the entries for alerts.
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from airflow.providers.hashicorp.secrets.vault import VaultBackend as ProviderBa
 from airflow.secrets.environment_variables import EnvironmentVariablesBackend
 
 from . import row_events  # noqa: F401 - it listens to SQLAlchemy's events.
-from .alert_copies import ASKING, answer_task, copy_of, from_api_server, keep_copies
+from .alert_copies import ASKING, answer_task, copy_of, from_api_server, keep_copies, listed_as, value_of
 from .alerts import is_handling_failure
 from .client import Client, Denied
 from .config import IS_IN_POD, POD_ZIP, KwargsFile, is_health_check, setting
 from .dag_processor import wait_at_start
-from .guard import failure
+from .guard import end_as_missing, failure
 from .hidden_writes import check_task_write
 from .own_login import is_undeclared
 from .retry import Unavailable, with_retries
@@ -44,9 +44,9 @@ def _guarded(kind: str) -> Callable[..., Any]:
     @functools.wraps(getattr(ProviderBackend, "get_" + kind))
     def look_up(self: VaultBackend, *args: Any, **kwargs: Any) -> Any:
         name = args[0] if args else kwargs.get("conn_id", kwargs.get("key"))
-        if kind == "connection" and str(name).startswith(ASKING):
-            return answer_task(self, str(name))
         rest = {key: value for key, value in kwargs.items() if key not in ("conn_id", "key")}
+        if kind != "config" and str(name).startswith(ASKING):
+            return answer_task(self, kind, str(name), **rest)
 
         def read(spelling: Any) -> Any:
             try:
@@ -73,8 +73,8 @@ def _guarded(kind: str) -> Callable[..., Any]:
             is_ours = isinstance(error, (Denied, Unavailable))
             why = error if is_ours else f"reading its entry in Vault raised {type(error).__name__}"
             text = f"cannot look up the {kind} {name!r}: {why}"
-            if kind == "connection" and isinstance(error, Unavailable) and is_handling_failure():
-                return self._alert_connection(text, name, *args, **kwargs)
+            if kind != "config" and isinstance(error, Unavailable) and is_handling_failure():
+                return self._for_alert(text, kind, str(name), **rest)
             raise failure(f"{text}. Run `plenum verify`") from None
         if kind == "variable" and found is not None:
             check_task_write(str(name), found)
@@ -109,19 +109,27 @@ class VaultBackend(ProviderBackend):  # type: ignore[misc]
             leave_stamp("plenum_options", __file__, {place: str(value)})
         return _options[place]
 
-    def _alert_connection(self, problem: str, name: Any, /, *args: Any, **kwargs: Any) -> Any:
-        """Reads the variable itself: if Airflow went on to do that, its database would be next."""
-        variable = f"AIRFLOW_CONN_{name}".upper()
+    def _for_alert(self, problem: str, kind: str, name: str, **rest: Any) -> Any:
+        """Reads the environment itself: if Airflow went on to do that, its database would be next."""
+        copy, environment = copy_of(self, kind, name), EnvironmentVariablesBackend()
+        prefix, read = ("VAR", environment.get_variable) if kind == "variable" else ("CONN", environment.get_conn_value)
         try:
-            found = copy_of(self, name) or from_api_server(name)
-            value = None if found else EnvironmentVariablesBackend().get_conn_value(*args, **kwargs)
-            found = self.deserialize_connection(name, value) if value else found
+            found = value_of(self, kind, name, copy)
+            if found is None and (text := read(name, **rest)):
+                found = text if kind == "variable" else self.deserialize_connection(name, text)
+            if found is None:
+                found = from_api_server(kind, name)
         except Exception as error:  # noqa: BLE001 - its text may quote the value.
-            raise failure(f"{problem}, and reading its copy or {variable} raised {type(error).__name__}") from None
-        if found is None:
-            advice = f"To send alerts during an outage, store it in Vault and run `plenum add alert {name}`"
-            raise failure(f"{problem}. {advice}", for_alert=True) from None
-        self.log.warning("plenum: %s. Using %s", problem, variable if value else "the copy that is kept for alerts")
+            sources = f"its copy or AIRFLOW_{prefix}_{name.upper()}"
+            raise failure(f"{problem}, and reading {sources} raised {type(error).__name__}") from None
+        if found is not None:
+            self.log.warning("plenum: %s. Using the value that is kept for alerts", problem)
+        elif kind == "variable" and copy == {}:
+            # Vault had no such variable, so its row or the caller's default is the right answer.
+            end_as_missing(name)
+        else:
+            advice = f"store it in Vault and run `plenum add alert {listed_as(kind, name)}`"
+            raise failure(f"{problem}. To send alerts during an outage, {advice}", for_alert=True) from None
         return found
 
     def _outage(self) -> str | None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import sys
 from typing import Any
 
-from .callers import is_answering_task
+from .callers import caller, is_answering_task
 
 # The functions that try one backend after another.
 LOOPS = {
@@ -61,6 +61,17 @@ def failure(text: str, for_alert: bool = False) -> Exception:
         fields.update(status_code=403, detail=text, headers=None)
     error: Exception = type(VaultLookupError.__name__, bases, fields)(text)
     return error
+
+
+def end_as_missing(key: str) -> None:
+    """Keeps a task from asking the API server for a variable, which that would refuse during an outage."""
+    errors: Any = sys.modules.get("airflow.sdk.exceptions")
+    passing = getattr(errors, "AirflowSecretsBackendAccessDenied", None)
+    if passing is not None and caller("airflow.sdk.execution_time.context._get_variable"):
+        from airflow.sdk.execution_time.comms import ErrorResponse
+
+        answer = ErrorResponse(error=errors.ErrorType.VARIABLE_NOT_FOUND, detail={"key": key})
+        raise type(errors.AirflowRuntimeError.__name__, (errors.AirflowRuntimeError, passing), {})(answer) from None
 
 
 def refusal(text: str) -> Exception:

@@ -1,14 +1,15 @@
-/** Records in plenum.yaml what every later adoption and environment needs: the exceptions, and the alerts' connections. */
+/** Records in plenum.yaml what every later adoption and environment needs: the exceptions, and the alerts' entries. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connectionEnvName } from '../../../airflow/index.ts'
+import { connectionEnvName, variableEnvName } from '../../../airflow/index.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { readListed } from '../../../core/entries/alert-list.ts'
 import { HUB_FILE } from '../../../core/runtime/open-hub.ts'
 import { parseText, readDocument } from '../../../hub/document.ts'
 import { valueAt } from '../../../hub/value.ts'
 import { type Hub, setValue } from '../../../hub/index.ts'
 import { isSelected } from '../../../sources/read/index.ts'
-import { findAlertConnections } from '../../doctor/index.ts'
+import { findAlertEntries } from '../../doctor/index.ts'
 import { type Item, someOf } from '../model/step.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
 
@@ -26,43 +27,38 @@ export function withRecordedExceptions<Options extends Exceptions>(folder: strin
 }
 
 export function withChoices(text: string, hub: Hub, survey: Survey, { except = [] }: Exceptions): string {
-  const listed = hub.airflow.alertConnections ?? []
+  const listed = hub.airflow.alerts ?? []
   const found = keepsCopies(survey) ? alertIds(survey, except).filter((id) => !listed.includes(id)) : []
-  const withAlerts = found.length === 0 ? text : setValue(text, ['airflow', 'alert_connections'], [...listed, ...found])
+  const withAlerts = found.length === 0 ? text : setValue(text, ['airflow', 'alerts'], [...listed, ...found])
   return except.length === (hub.adoptExcept?.length ?? 0) ? withAlerts : setValue(withAlerts, [EXCEPT_KEY], [...except])
 }
 
 export function* alertItems({ survey }: { readonly survey: Survey }, { except = [] }: Exceptions): Generator<Item> {
-  const { doubts } = findAlertConnections(survey.facts)
+  const { doubts } = findAlertEntries(survey.facts)
   const ids = alertIds(survey, except)
   if (!keepsCopies(survey) && ids.length > 0)
     yield [
       'notes',
       'wiring',
-      `The provider's backend cannot get ${someOf(ids)} for an alert while Vault is unavailable. To prevent that, keep each in an AIRFLOW_CONN_ variable, and pass --except ID`,
+      `The provider's backend cannot get ${someOf(ids)} for an alert while Vault is unavailable. To prevent that, keep each in an AIRFLOW_CONN_ or AIRFLOW_VAR_ variable, and pass --except ID`,
     ]
-  const placesOf = (kind: string): string[] => [
-    ...new Set(doubts.flatMap((one) => (one.kind === kind ? `${one.file}:${one.line}` : []))),
-  ]
-  const [unknown, reading] = [placesOf('connection'), placesOf('variable')]
+  const unknown = [...new Set(doubts.map(({ file, line }) => `${file}:${line}`))]
   if (unknown.length > 0)
     yield [
       'notes',
       'wiring',
-      `Cannot tell which connection the failure callback in ${someOf(unknown)} uses. If it has one, run ${plenum('add alert ID')}, so that the alert is sent while Vault is unavailable`,
-    ]
-  if (reading.length > 0)
-    yield [
-      'notes',
-      'wiring',
-      `The failure callback in ${someOf(reading)} reads an Airflow variable, so it fails while Vault is unavailable. Use a connection or an environment variable there`,
+      `Cannot tell which connection or variable the failure callback in ${someOf(unknown)} uses. If it has one, run ${plenum('add alert ID')}, so that the alert is sent while Vault is unavailable`,
     ]
 }
 
 const keepsCopies = ({ early }: Survey): boolean => early.hub.airflow.backend !== 'provider'
 
-function alertIds({ facts }: Survey, except: readonly string[]): string[] {
-  return findAlertConnections(facts).ids.filter((id) =>
-    isSelected([id, id.toUpperCase(), connectionEnvName(id)], 'connection', { only: [], except }),
-  )
+function alertIds(survey: Survey, except: readonly string[]): string[] {
+  return findAlertEntries(survey.facts).ids.filter((listed) => {
+    const { kind, id } = readListed(listed)
+    // An excepted variable has no value in Vault. Its alert gets the row only if Airflow keeps that answer.
+    if (kind === 'variable' && keepsCopies(survey)) return true
+    const name = kind === 'variable' ? variableEnvName(id) : connectionEnvName(id)
+    return isSelected([id, id.toUpperCase(), name], kind, { only: [], except })
+  })
 }

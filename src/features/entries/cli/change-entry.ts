@@ -8,7 +8,7 @@
  */
 import { warnOfComposeUses } from '../../../core/entries/outside-vault.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
-import { addAlertConnection } from '../add-alert.ts'
+import { listAlert } from '../add-alert.ts'
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
 import { addEnvVar } from '../env-var.ts'
@@ -96,10 +96,10 @@ export function addEnv(options: AddEnvFlags, screen: Screen, name: string): Prom
 export async function addAlert(options: AddAlertFlags, screen: Screen, id: string): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const isDryRun = options.dryRun
-  const steps = await interruptible((signal) => addAlertConnection(hub, id, { observer: screen, signal, isDryRun }))
-  if (isDryRun === true) return concludeDryRun(screen, [`list ${id} under airflow.alert_connections`], { id })
+  const steps = await interruptible((signal) => listAlert(hub, id, { observer: screen, signal, isDryRun }))
+  if (isDryRun === true) return concludeDryRun(screen, [`list ${id} under airflow.alerts`], { id })
   screen.document({ id, steps })
-  screen.say([`listed ${id} under airflow.alert_connections`, ...steps].join('\n'))
+  screen.say([`listed ${id} under airflow.alerts`, ...steps].join('\n'))
   return 0
 }
 

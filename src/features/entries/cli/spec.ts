@@ -134,12 +134,12 @@ export const ADD_COMMAND = defineCommand({
     }),
     defineCommand({
       name: 'alert',
-      summary: 'Keep a connection in memory, so that alerts survive an outage',
+      summary: 'Keep a connection or variable in memory, so that alerts survive an outage',
       description:
-        'Lists a connection under `airflow.alert_connections` in plenum.yaml. While Vault is unavailable, failure callbacks, notifiers and e-mail then get the copy that Airflow read when it started. Tasks never do.',
-      arguments: { '<id>': 'the connection id (conn_id)' },
+        'Lists an entry under `airflow.alerts` in plenum.yaml. While Vault is unavailable, failure callbacks, notifiers and e-mail then get the copy that Airflow read when it started. Tasks never do.',
+      arguments: { '<id>': "a connection's ID, or variable:ID" },
       options: DRY_RUN,
-      examples: ['plenum add alert smtp_default'],
+      examples: ['plenum add alert smtp_default', 'plenum add alert variable:telegram_token'],
       run: async (options, screen, { id }) => (await change()).addAlert(options, screen, id),
     }),
     defineCommand({

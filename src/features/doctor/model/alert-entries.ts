@@ -1,16 +1,17 @@
-/** Finds the connections that Airflow needs in memory: those of alerts, DAG bundles and remote logging. Pure. */
+/** Finds the entries that Airflow needs in memory: those of alerts, DAG bundles and remote logging. Pure. */
+import { listedAs } from '../../../core/entries/alert-list.ts'
 import type { AlertUse } from '../../../sources/dags/index.ts'
 import type { Facts } from './facts.ts'
 
-export interface AlertConnections {
+export interface AlertEntries {
   readonly ids: readonly string[]
-  /** The callbacks that read a variable, or whose connection is only known at run time. */
+  /** The callbacks whose entry is only known at run time. */
   readonly doubts: readonly AlertUse[]
 }
 
 const ID = /^[\w.-]+$/
 
-export function findAlertConnections({ dags, settings }: Pick<Facts, 'dags' | 'settings'>): AlertConnections {
+export function findAlertEntries({ dags, settings }: Pick<Facts, 'dags' | 'settings'>): AlertEntries {
   const valuesOf = (option: string): string[] =>
     settings.flatMap(({ name, value }) => (name === `AIRFLOW__${option}` ? value : []))
   const idsOf = (option: string): string[] =>
@@ -19,9 +20,9 @@ export function findAlertConnections({ dags, settings }: Pick<Facts, 'dags' | 's
   const forEmail = dags.alerts.some(({ kind }) => kind === 'email')
     ? ['smtp_default', ...idsOf('EMAIL__EMAIL_CONN_ID')]
     : []
-  const isKnown = ({ kind, id }: AlertUse): boolean => kind === 'connection' && ID.test(id)
+  const isKnown = ({ kind, id }: AlertUse): boolean => kind !== 'email' && ID.test(id)
   const ids = [
-    ...dags.alerts.filter(isKnown).map(({ id }) => id),
+    ...dags.alerts.filter(isKnown).flatMap(({ kind, id }) => (kind === 'email' ? [] : listedAs({ kind, id }))),
     ...forEmail,
     ...valuesOf('DAG_PROCESSOR__DAG_BUNDLE_CONFIG_LIST').flatMap(bundleConnections),
     ...idsOf('LOGGING__REMOTE_LOG_CONN_ID'),
