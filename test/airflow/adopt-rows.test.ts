@@ -86,6 +86,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
 
   it('deletes the rows that nothing needs, and then has nothing to do', async () => {
     const { status, text } = await plenum('adopt --yes')
+    expect(/were not deleted[^]{0,400}/.exec(text)?.[0]).toBeUndefined()
     expect([status, rows()], text).toEqual([0, KEPT])
     expect(text).toMatch(/rows for feed_token stay .* dags\/pit.py:\d+ lists the rows/)
     expect((await plenum('adopt --dry-run')).status).toBe(0)
