@@ -16,14 +16,14 @@ const provider = join(cache, 'git-provider')
 
 const hubText = (_: string, address: string) => `version: 1
 hub: quay
-airflow: { version: "${LINE}", provider: "4.8", backend: plenum, alerts: [pager, variable:token] }
+airflow: { version: "${LINE}", provider: "4.8", backend: plenum, alerts: [pager, variable:room] }
 environments:
   dev: { vault: { address: "${address}" }, airflow_location: { command: ["${pythonOf(LINE)}"] } }
 projects:
   shop:
     connections:
       pager: { conn_type: http, host: right, password: { generate: {} } }
-    variables: { token: kept }
+    variables: { room: kept }
 `
 
 it('sends the alerts of a DAG from git, also from a worker that starts in the outage', {
