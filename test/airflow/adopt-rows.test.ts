@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -77,7 +78,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect([status, rows()], text).toEqual([0, before])
     expect(text).toMatch(/were not deleted: Vault is not configured in process \d+/)
     expect(text).toContain("look like settings, so they stay in Airflow's database: region.")
-    expect(text).toMatch(/init.sh:1 writes connection seeded.*`plenum set connection:seeded`[^]*Changed \d file/)
+    expect(text).toMatch(/init.sh:1 writes connection seeded.*`plenum edit connection:seeded`[^]*Changed \d file/)
     expect(readFileSync(join(cwd, 'plenum.yaml'), 'utf8').match(/\w+_token|region/g)).toEqual([
       'api_token',
       'feed_token',
@@ -85,6 +86,11 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   })
 
   it('deletes the rows that nothing needs, and then has nothing to do', async () => {
+    // Another program takes the port that Vault had.
+    const { url } = JSON.parse(readFileSync(join(cwd, '.plenum/credentials/dev/airflow/backend_kwargs.json'), 'utf8'))
+    const other = createServer((socket) => socket.destroy()).listen(Number(new URL(url).port), '127.0.0.1')
+    other.on('error', (error) => expect(error).toMatchObject({ code: 'EADDRINUSE' }))
+    onTestFinished(() => void other.close())
     const { status, text } = await plenum('adopt --yes')
     expect(/were not deleted[^]{0,400}/.exec(text)?.[0]).toBeUndefined()
     expect([status, rows()], text).toEqual([0, KEPT])

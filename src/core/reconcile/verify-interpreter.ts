@@ -76,8 +76,15 @@ async function compareOneRole(hub: OpenHub, role: HubRole, options: RealOptions)
   const plain = withBackend(hub, 'provider')
   const settings = (token === undefined ? airflowSettings : settingsOnThisMachine)(plain, role, endpoint)
   const isElsewhere = token === undefined && needsOtherMachine(hub, role)
-  const kwargs = isElsewhere ? kwargsOnThisMachine(hub, role) : expectedKwargs(hub, role, settings)
-  const handed = { settings: isElsewhere ? withInlineKwargs(settings, kwargs.reveal()) : settings, kwargs, token }
+  const written = isElsewhere ? kwargsOnThisMachine(hub, role) : expectedKwargs(hub, role, settings)
+  // An embedded server that runs only for this command may have another port than the file names.
+  const isEmbedded = hub.target.kind === 'embedded'
+  const kwargs = isEmbedded ? written.map((all) => ({ ...all, url: endpoint.address })) : written
+  const handed = {
+    settings: isElsewhere || isEmbedded ? withInlineKwargs(settings, kwargs.reveal()) : settings,
+    kwargs,
+    token,
+  }
   const answer = await askInterpreter(hub, { key, lookups, handed }, options)
   const findings = lookups.map(({ outcome, ...lookup }) => ({
     ...lookup,

@@ -32,7 +32,7 @@ it.each(['$$PG_PASSWORD', '${PG_PASSWORD}'])(
     expect(files['.env']).toBe('PG_PASSWORD=kanary-1\n')
     expect(warnings).toEqual([
       expect.stringMatching(
-        /^compose.yaml:9 writes connection pg, .* fails .* after `plenum set connection:pg`\ndelete that command/,
+        /^compose.yaml:9 writes connection pg, .* fails .* after `plenum edit connection:pg`\ndelete that command/,
       ),
     ])
   },

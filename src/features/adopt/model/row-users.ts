@@ -51,7 +51,7 @@ export function warnOfWriters(
     const [first, second] = new Set(written.map(({ id }) => id))
     if (first === undefined) continue
     const name = `${kind}:${second === undefined ? shellQuote(first) : 'ID'}`
-    const set = plenum(`set ${name}`, environment)
+    const set = plenum(`${kind === 'connection' ? 'edit' : 'set'} ${name}`, environment)
     const effect =
       how === 'deleted' || hub.airflow.backend === 'provider'
         ? 'That does not change what tasks get'
