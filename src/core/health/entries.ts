@@ -1,4 +1,5 @@
 /** Checks that the entries exist that plenum.yaml declares and that DAGs use. */
+import { isSecretName } from '../../airflow/detect/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
 import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
@@ -8,7 +9,6 @@ import { entryMissingError } from '../entries/find.ts'
 import { inOwnProjects, notCoveredHint } from '../entries/refusals.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import type { Hub } from '../../hub/hub.ts'
 import { entryForSpelling } from '../../hub/spellings.ts'
 import type { CheckContext, DagId } from './context.ts'
 import { addressOfEntry } from './entry-states.ts'
@@ -83,16 +83,28 @@ export async function checkEntries(context: CheckContext): Promise<Outcome> {
 export async function checkDagIds({ session, states, findDagIds }: CheckContext): Promise<Outcome> {
   if (findDagIds === undefined) throw new RangeError('the check dag-ids needs findDagIds')
   const used = await findDagIds(session)
-  return undefinedIds(used, session.hub, used.length === 0 ? [] : (await states()).live)
+  return undefinedIds(used, session, used.length === 0 ? [] : (await states()).live)
 }
 
-export function undefinedIds(used: readonly DagId[], hub: Hub, live: readonly DagId[] = []): Outcome {
+export function undefinedIds(used: readonly DagId[], { hub, target }: OpenHub, live: readonly DagId[] = []): Outcome {
   const defined = new Set([...hub.entries, ...live].map(addressOfEntry))
-  const lacking = used.filter((one) => !defined.has(addressOfEntry(one)) && !entryForSpelling(hub, one))
+  const inUpperCase = new Set(defined.values().map((one) => one.toUpperCase()))
+  // Adopt leaves a setting in Airflow's database. One that differs from an entry only in case is rather a mistake.
+  const mayBeRow = (one: DagId): boolean =>
+    target.airflowLocation !== undefined &&
+    one.kind === 'variable' &&
+    !isSecretName(one.id) &&
+    !inUpperCase.has(addressOfEntry(one).toUpperCase())
+  const { rows = [], lacking = [] } = Object.groupBy(
+    used.filter((one) => !defined.has(addressOfEntry(one)) && !entryForSpelling(hub, one)),
+    (one) => (mayBeRow(one) ? 'rows' : 'lacking'),
+  )
+  const settings = rows.map(({ id }) => visible(id))
+  const findings = rows.length === 0 ? [] : [notChecked(`whether Airflow's database has ${abridged(settings, 3)}`)]
   const [first] = lacking
-  if (first === undefined) return { findings: [] }
+  if (first === undefined) return { findings }
   const ids = lacking.map(({ id }) => visible(id))
   const text = `${ids.length} used by DAGs but not defined: ${abridged(ids, 3)}`
   const add = `run ${plenum(`add ${first.kind} ${visible(shellQuote(first.id))}`)}, unless Airflow's database has it`
-  return { findings: [note(text, ids.length > 3 ? `${add}; ${plenum('uses')} lists all` : add)] }
+  return { findings: [note(text, ids.length > 3 ? `${add}; ${plenum('uses')} lists all` : add), ...findings] }
 }

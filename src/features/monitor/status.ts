@@ -73,7 +73,7 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
       })
       done.set('login', { findings: [note('none')] })
       done.set('entries', entriesWithoutStore(hub))
-      done.set('dag-ids', undefinedIds(await findDagIds(hub), hub.hub))
+      done.set('dag-ids', undefinedIds(await findDagIds(hub), hub))
       return reportOf(hub, done, 'nothing is stored yet')
     }
     done.set('server', server)
