@@ -38,5 +38,5 @@ export function componentOfCommand(command: string): Component | undefined {
 }
 
 export function componentOfName(name: string): Component | undefined {
-  return [...BY_SUBCOMMAND].find(([word]) => name.replaceAll('_', '-').includes(word))?.[1]
+  return [...BY_SUBCOMMAND].find(([word]) => name.replaceAll(/[-_]/g, '').includes(word.replace('-', '')))?.[1]
 }

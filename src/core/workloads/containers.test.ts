@@ -60,6 +60,7 @@ describe('the component of a container', () => {
     ['main', 'bash -c (airflow db upgrade || airflow upgradedb) && airflow triggerer', custom, 'triggerer'],
     ['main', 'bash -c airflow webserver & airflow scheduler', {}, 'all'],
     ['airflow_dag_processor', '/start.sh', custom, 'dag-processor'],
+    ['airflow-apiserver', 'bash /start.sh', {}, 'api-server'],
     ['etl', '/start.sh', { ...custom, ...mounts('dev/airflow') }, 'all'],
     ['airflow-init', 'version', {}, undefined],
     ['airflow-cli', 'bash -c airflow', {}, undefined],

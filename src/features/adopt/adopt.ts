@@ -143,7 +143,12 @@ export async function adopt(given: string, flags: AdoptOptions): Promise<Adoptio
   const permissions = [
     ...(consent ? [{ where: 'trust', text: `verify, why and test may run ${consent.target}` }] : []),
     ...(oldRows.length > 0 && project.deployment.kind === 'compose'
-      ? [{ where: 'database', text: 'the running Airflow services will be recreated before the rows are deleted' }]
+      ? [
+          {
+            where: 'database',
+            text: 'Airflow services whose settings change will be recreated before the rows are deleted',
+          },
+        ]
       : []),
     ...(airflow
       ? [{ where: 'proof', text: `the DAGs will be loaded with ${airflow}, which executes their code` }]
