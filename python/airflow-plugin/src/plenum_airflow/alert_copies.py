@@ -19,6 +19,7 @@ from airflow.providers.hashicorp.secrets.vault import VaultBackend as ProviderBa
 
 from .client import Client, Denied
 from .config import backend_list, is_health_check, setting
+from .guard import failure
 from .retry import PasswordRejected, Unavailable
 from .spellings import other_spelling
 from .stamp import memory_file
@@ -31,7 +32,7 @@ TIMEOUT, PAUSE_SECONDS = (2, 3), 30
 
 # By place in Vault, and then by `ID` or `variable:ID`. A copy is empty if Vault has no such entry, and None after a denial.
 copies: dict[str, dict[str, Any]] = {}
-_state: dict[str, Any] = {"next": -math.inf}
+_state: dict[str, Any] = {"next": -math.inf, "failed": -math.inf}
 
 
 def keep_copies(backend: Any) -> None:
@@ -67,22 +68,40 @@ def from_api_server(kind: str, name: str) -> Any:
     module = sys.modules.get("airflow.sdk.execution_time.secrets.execution_api")
     if module is None or getattr(runner, "SUPERVISOR_COMMS", None) is None or listed_as(kind, name) not in _wanted():
         return None
-    found = getattr(module.ExecutionAPISecretsBackend(), "get_" + kind)(ASKING + name)
-    if found is not None and kind == "connection":
+    if kind == "variable":
+        return _variable_from(runner, name)
+    found = module.ExecutionAPISecretsBackend().get_connection(ASKING + name)
+    if found is not None:
         found.conn_id = name
     return found
 
 
+def _variable_from(runner: Any, name: str) -> Any:
+    """Airflow's own client takes every error for "not found", and the caller would then use its default."""
+    from airflow.sdk.exceptions import AirflowRuntimeError, ErrorType
+    from airflow.sdk.execution_time.comms import ErrorResponse, GetVariable
+
+    answer = runner.SUPERVISOR_COMMS.send(GetVariable(key=ASKING + name))
+    if isinstance(answer, ErrorResponse) and answer.error != ErrorType.VARIABLE_NOT_FOUND:
+        raise AirflowRuntimeError(answer)
+    return getattr(answer, "value", None)
+
+
 def answer_task(backend: Any, kind: str, asked: str, **rest: Any) -> Any:
-    """Any task can ask, so Vault's answer comes first."""
+    """Any task can ask, so Vault's answer comes before a copy. It may take longer than the task waits, which then asks again."""
     name = asked[len(ASKING) :]
     listed = listed_as(kind, name)
     if listed not in _wanted():
         return None
-    try:
-        data = _read(backend, [listed])[listed]
-    except Unavailable:
-        data = copy_of(backend, kind, name)
+    data = copy_of(backend, kind, name)
+    is_row = kind == "variable" and data == {}
+    if not is_row and time.monotonic() - _state["failed"] > PAUSE_SECONDS:
+        try:
+            data = _read(backend, [listed])[listed]
+        except Unavailable:
+            _state["failed"] = time.monotonic()
+    if kind == "variable" and data is None:
+        raise failure(f"the API server has no copy of the variable {name!r}")
     if kind == "variable" and data == {}:
         from airflow.secrets.metastore import MetastoreBackend
 
