@@ -25,6 +25,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   async function succeed(commands: string[][], more = {}) {
     const { status, text } = await airflow(commands, more)
     expect(status, text.slice(-3000)).toBe(0)
+    return text
   }
   function rows(): string[] {
     using database = new DatabaseSync(join(hub.folder, 'airflow.db'))
@@ -70,11 +71,12 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   it("accepts the value that Vault has, as a start script repeats it, and Airflow's own rows", async () => {
     await succeed([addBroker(password), ['variables', 'set', 'mode', 'right'], ['variables', 'set', 'day', '1']])
     expect(rows()).toEqual(['broker', 'day', 'mode'])
-    await succeed([
+    const said = await succeed([
       ['connections', 'delete', 'broker'],
       ['variables', 'delete', 'mode'],
       ['variables', 'delete', 'day'],
     ])
+    expect(said.match(/(?<=only a row.*plenum remove )[\w:]+/g)).toEqual(['connection:broker', 'variable:mode'])
     expect(rows()).toEqual([])
   })
 

@@ -7,6 +7,8 @@ Invariant: if Vault cannot say what it has, the write is refused too.
 from __future__ import annotations
 
 import json
+import sys
+from contextlib import suppress
 from shlex import quote
 from typing import Any, Mapping, NoReturn
 
@@ -43,6 +45,15 @@ def check_deletion(key: str) -> None:
         _refuse("Not deleted", Refusal(reason))
 
 
+def note_deletion(kind: str, name: str) -> None:
+    """Deleting a row always succeeds, so Airflow's command can only say that tasks still get the entry."""
+    with suppress(VaultLookupError, Denied, Unavailable):
+        if caller(*COMMANDS) and _look_up(kind, name, None) is not None:
+            entry = quote(f"{kind}:{other_spelling(kind, name) or name}")
+            text = f"This deletes only a row. Tasks get the {kind} {name} from Vault. To delete it there, run `plenum remove {entry}`."
+            sys.stderr.write(f"plenum: {with_environment(text)}\n")
+
+
 def check_task_write(key: str, found: str) -> None:
     """
     Called for each variable that the backend finds, because Airflow 3's `Variable.set` looks it up first. The API server
@@ -56,6 +67,13 @@ def check_task_write(key: str, found: str) -> None:
 
 
 def _in_vault(kind: str, name: str, team: str | None, outcome: str) -> Any:
+    try:
+        return _look_up(kind, name, team)
+    except (VaultLookupError, Denied, Unavailable) as error:
+        _refuse(outcome, Refusal(f"Plenum cannot tell whether tasks would see this: {error}.", 503))
+
+
+def _look_up(kind: str, name: str, team: str | None) -> Any:
     from airflow.configuration import ensure_secrets_loaded
 
     from .backend import VaultBackend
@@ -64,11 +82,8 @@ def _in_vault(kind: str, name: str, team: str | None, outcome: str) -> Any:
     backend = ensure_secrets_loaded()[0]
     if not isinstance(backend, VaultBackend):
         return None
-    try:
-        found = getattr(backend, f"get_{kind}")(name, **({"team_name": team} if team else {}))
-        return OF_A_TEAM if found is None and has_team_entry(kind, name) else found
-    except (VaultLookupError, Denied, Unavailable) as error:
-        _refuse(outcome, Refusal(f"Plenum cannot tell whether tasks would see this: {error}.", 503))
+    found = getattr(backend, f"get_{kind}")(name, **({"team_name": team} if team else {}))
+    return OF_A_TEAM if found is None and has_team_entry(kind, name) else found
 
 
 def _is_same(kind: str, found: Any, row: Mapping[str, Any]) -> bool:

@@ -71,6 +71,12 @@ def _check_changed_row(mapper: Any, connection: Any, target: Any) -> None:
         _check(table, _row_of(mapper, target))
 
 
+@event.listens_for(Mapper, "before_delete")  # type: ignore[untyped-decorator]
+def _note_deleted_row(mapper: Any, connection: Any, target: Any) -> None:
+    if _is_watched(mapper.local_table, connection) and mapper.local_table.name == "connection":
+        hidden_writes.note_deletion("connection", target.conn_id)
+
+
 @event.listens_for(Session, "do_orm_execute")  # type: ignore[untyped-decorator]
 def _check_statement(state: Any) -> None:
     """`Variable.delete` sends a statement instead of an object, and so does `Variable.set` in newer versions."""
@@ -85,3 +91,5 @@ def _check_statement(state: Any) -> None:
         key = call and call.f_locals["key"]
         if key and state.session.execute(table.select().where(table.c.key == key)).first() is None:
             hidden_writes.check_deletion(key)
+        elif key:
+            hidden_writes.note_deletion("variable", key)
