@@ -270,6 +270,7 @@ it("keeps the values of an Airflow under systemd in a new hub, with the administ
     [/Username/, 'admin\r'],
     [/Password/, 'made-up-admin-password\r'],
     [/Store this host/, 'y\r'],
+    [/Allow edits/, '\r'],
   ]
   const answer = (shown: string) => (answers[0]?.[0].test(shown) ? answers.shift()[1] : undefined)
   expect(await host.type('cd /srv/hub; plenum adopt --trust', answer)).toMatch(/1 value was copied/)

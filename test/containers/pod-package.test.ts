@@ -88,12 +88,12 @@ it('sends no request from a liveness probe, or from the wait for the database', 
   expect(inPod(script, ['AIRFLOW__PLENUM__RETRY_SECONDS=600'])).toMatch(/^(?:status 0\n){3}/)
 })
 
-it('loads the backend and the page from the zip file, and passes it on to a virtualenv', () => {
+it('loads the backend and the plugin from the zip file, and passes it on to a virtualenv', () => {
   const program = `import os
 from airflow import configuration, plugins_manager
-from plenum_airflow.page import app
+import plenum_airflow.view.routes
 print(type(configuration.get_custom_secret_backend()).__module__, os.environ["PYTHONPATH"])
-print([one["name"] for one in plugins_manager.get_plugin_info() if one["fastapi_apps"]])`
+print([one["name"] for one in plugins_manager.get_plugin_info()])`
   expect(inPod(`python -c '${program}'`, ['PLENUM_NO_WAIT=1'])).toMatch(
     /plenum_airflow.backend \/opt\/plenum.zip\n[^]*'plenum'/,
   )
