@@ -96,7 +96,7 @@ const TABLE = parseTable({
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/env-files': 'airflow hub vault',
   'core/health':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/incidents core/kubernetes core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
+    'airflow airflow/detect base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/incidents core/kubernetes core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
     'base/system core/apply core/credentials core/records core/runtime core/systemd hub vault node:crypto node:fs node:path zod',
   'core/incidents':

@@ -1,15 +1,10 @@
 /** The entries that Airflow keeps in memory, which plenum.yaml lists under `airflow.alerts`. */
 import { visible } from '../../base/sensitive/index.ts'
+import { listedAs } from '../../hub/alerts.ts'
 import { type DeclaredEntry, type Hub, setValue } from '../../hub/index.ts'
 import type { FileEdits } from './file-edits.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id'>
-
-export const listedAs = ({ kind, id }: Named): string => (kind === 'connection' ? id : `${kind}:${id}`)
-
-export function readListed(listed: string): { readonly kind: 'connection' | 'variable'; readonly id: string } {
-  return { kind: listed.startsWith('variable:') ? 'variable' : 'connection', id: listed.replace(/^variable:/, '') }
-}
 
 /** The list has the code's spelling, which may differ in case. */
 export function isKeptInMemory({ airflow }: Hub, entry: Named): boolean {

@@ -1,12 +1,13 @@
 /** Lists an entry under `airflow.alerts`. An environment need not have that entry. */
 import { plenum } from '../../base/findings/command-line.ts'
-import { listedAs, readListed, withAlerts } from '../../core/entries/alert-list.ts'
+import { withAlerts } from '../../core/entries/alert-list.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { type EntryOptions, inSession } from '../../core/entries/find.ts'
 import { updateHint } from '../../core/kubernetes/hub-pods.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { usageError } from '../../base/findings/failure.ts'
+import { listedAs, readListed } from '../../hub/alerts.ts'
 import { serveAdded } from './serve-added.ts'
 
 /** Returns what the user must do for Airflow to get the list. @throws {CommandError | ProblemsError | VaultError} */

@@ -1,5 +1,5 @@
 /** Finds the entries that Airflow needs in memory: those of alerts, DAG bundles and remote logging. Pure. */
-import { listedAs } from '../../../core/entries/alert-list.ts'
+import { listedAs } from '../../../hub/alerts.ts'
 import type { AlertUse } from '../../../sources/dags/index.ts'
 import type { Facts } from './facts.ts'
 
