@@ -78,10 +78,14 @@ async function compareOneRole(hub: OpenHub, role: HubRole, options: RealOptions)
   const isElsewhere = token === undefined && needsOtherMachine(hub, role)
   const written = isElsewhere ? kwargsOnThisMachine(hub, role) : expectedKwargs(hub, role, settings)
   // An embedded server that runs only for this command may have another port than the file names.
-  const isEmbedded = hub.target.kind === 'embedded'
-  const kwargs = isEmbedded ? written.map((all) => ({ ...all, url: endpoint.address })) : written
+  // Keyword arguments in the environment would override that file, and the check must show that.
+  const hasMoved =
+    hub.target.kind === 'embedded' &&
+    written.reveal()['url'] !== endpoint.address &&
+    hub.env.all()['AIRFLOW__SECRETS__BACKEND_KWARGS'] === undefined
+  const kwargs = hasMoved ? written.map((all) => ({ ...all, url: endpoint.address })) : written
   const handed = {
-    settings: isElsewhere || isEmbedded ? withInlineKwargs(settings, kwargs.reveal()) : settings,
+    settings: isElsewhere || hasMoved ? withInlineKwargs(settings, kwargs.reveal()) : settings,
     kwargs,
     token,
   }
