@@ -41,6 +41,8 @@ it.each(AIRFLOW_LINES)('Airflow %s gives a copy only to an alert in an outage', 
   }
   const early = start()
   expect(await early('environment')).toBe('clean')
+  const server = start()
+  await server('as_task')
 
   await hub.seal()
   const late = start()
@@ -50,6 +52,7 @@ it.each(AIRFLOW_LINES)('Airflow %s gives a copy only to an alert in an outage', 
     'right',
     'VaultLookupError',
   ])
+  expect(await server('for_worker')).toBe('right after 0 lookups of names')
   await hub.unseal()
   await late('after_fork')
   await hub.seal()

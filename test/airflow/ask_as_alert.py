@@ -1,9 +1,11 @@
 """Stands for a long-running Airflow process. It runs each command on standard input, and prints one answer for it."""
 
 import os
+import socket
 import subprocess
 import sys
 
+from airflow.configuration import ensure_secrets_loaded
 from airflow.models import Connection
 
 
@@ -19,6 +21,16 @@ def as_alert():
     scope = {"__name__": "airflow.models.taskinstance", "as_task": as_task}
     exec("def handle_failure(): return as_task()", scope)  # noqa: S102
     return scope["handle_failure"]()
+
+
+def for_worker():
+    """As the API server. A name server may be slower than the worker waits, so its second request must not need one."""
+    backend, resolve, names = ensure_secrets_loaded()[0], socket.getaddrinfo, []
+    backend.get_connection("__plenum_alert__pager")
+    socket.getaddrinfo = lambda *given: names.append(given) or resolve(*given)
+    host = backend.get_connection("__plenum_alert__pager").host
+    socket.getaddrinfo = resolve
+    return f"{host} after {len(names)} lookups of names"
 
 
 def in_child():

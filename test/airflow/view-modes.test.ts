@@ -43,14 +43,14 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(work, { recursive: true, force: true }))
 
-function hubWith(projects: string, { top = '', dev = '' } = {}) {
+function hubWith(projects: string, { top = '', dev = '', airflow = '' } = {}) {
   const hub = hubFolder(mkdtempSync(join(work, 'hub-')))
   const home = join(hub.folder, 'airflow')
   mkdirSync(home)
   cpSync(join(work, 'airflow/airflow.db'), join(home, 'airflow.db'))
   writeFileSync(
     join(hub.folder, 'plenum.yaml'),
-    `version: 1\nhub: quay\nairflow: { version: "3.4", provider: "4.8" }\n${top}environments:\n  dev: { vault: embedded, airflow_location: { python: ${PYTHON} }${dev} }\nprojects:${projects.replaceAll('\n', '\n  ')}`,
+    `version: 1\nhub: quay\nairflow: { version: "3.4", provider: "4.8"${airflow} }\n${top}environments:\n  dev: { vault: embedded, airflow_location: { python: ${PYTHON} }${dev} }\nprojects:${projects.replaceAll('\n', '\n  ')}`,
   )
   const env = {
     ...environmentOf(home),
@@ -106,6 +106,31 @@ it("saves to a developer's own store without any setting, and links to the web U
   ])
   expect(await hub.plenum('show', 'tug', '--reveal', 'password')).toContain(PASSWORD)
   expect(await hub.verify()).toContain('pages show Vault and edit it\n')
+})
+
+it('refuses a change that the copies for alerts would miss', async () => {
+  const hub = hubWith(SHOP, { airflow: ', alerts: [pager, siren, "variable:chat"]' })
+  writeFileSync(join(hub.folder, 'chat.txt'), 'old')
+  await hub.plenum('add', 'connection', 'pager', '--type', 'http', '--host', 'old', '--yes')
+  const add = ['add', 'variable', 'chat', '--from-file', 'chat.txt', '--yes']
+  expect(await hub.plenum(...add)).toContain('restart a running Airflow, so that its alerts have chat')
+  const http = (id: string, host: string) => ({ connection_id: id, conn_type: 'http', host })
+  const got = await hub.underRun({
+    edited: ['PATCH', 'connections/pager', http('pager', 'new')],
+    variable: ['PATCH', 'variables/chat', { key: 'chat', value: 'new' }],
+    created: ['POST', 'connections', http('siren', 'new')],
+    same: ['POST', 'connections', http('pager', 'old')],
+    otherKind: ['POST', 'connections', http('chat', 'new')],
+    pager: ['GET', 'connections/pager'],
+  })
+  expect(got).toMatchObject({
+    edited: refused('plenum edit connection:pager`, and then restart Airflow'),
+    variable: refused('plenum set variable:chat`, and then restart Airflow'),
+    created: refused('plenum add connection siren`, and then restart Airflow'),
+    same: DONE,
+    otherKind: DONE,
+    pager: { host: 'old' },
+  })
 })
 
 it("shows Vault's entries read-only without airflow_writes, and keeps rows editable", async () => {

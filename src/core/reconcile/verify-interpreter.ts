@@ -45,6 +45,8 @@ interface RealOptions extends Pick<VerificationOptions, 'access' | 'endpoint' | 
   readonly python: string
   readonly report: VerifyReport
   readonly key: FingerprintKey
+  /** Asks at the embedded server's present port, which `plenum run` would write into the kwargs file. */
+  readonly isForRun?: boolean
 }
 
 /**
@@ -77,9 +79,9 @@ async function compareOneRole(hub: OpenHub, role: HubRole, options: RealOptions)
   const settings = (token === undefined ? airflowSettings : settingsOnThisMachine)(plain, role, endpoint)
   const isElsewhere = token === undefined && needsOtherMachine(hub, role)
   const written = isElsewhere ? kwargsOnThisMachine(hub, role) : expectedKwargs(hub, role, settings)
-  // An embedded server that runs only for this command may have another port than the file names.
   // Keyword arguments in the environment would override that file, and the check must show that.
   const hasMoved =
+    options.isForRun === true &&
     hub.target.kind === 'embedded' &&
     written.reveal()['url'] !== endpoint.address &&
     hub.env.all()['AIRFLOW__SECRETS__BACKEND_KWARGS'] === undefined

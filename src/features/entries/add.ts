@@ -22,6 +22,7 @@ import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { isKeptInMemory } from '../../core/entries/alert-list.ts'
 import { badValue, storedChanges } from '../../core/entries/change-fields.ts'
 import { type Values, withChanges } from '../../core/entries/content.ts'
 import { declareExternal, requireNotExcluded } from '../../core/entries/declarations.ts'
@@ -110,6 +111,9 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
             : []),
           ...misspeltType(typeOf(entry, fields)),
           ...shapeNotes,
+          ...(isKeptInMemory(hub.hub, entry)
+            ? [`restart a running Airflow, so that its alerts have ${id} in an outage`]
+            : []),
           ...(hidden === undefined
             ? []
             : [`Airflow will prefer this entry to ${hidden} under env_vars, which keeps its own value`]),

@@ -20,7 +20,7 @@ from airflow.providers.hashicorp.secrets.vault import VaultBackend as ProviderBa
 from .client import Client, Denied
 from .config import backend_list, is_health_check, setting
 from .guard import failure
-from .retry import PasswordRejected, Unavailable
+from .retry import PasswordRejected, Unavailable, has_just_failed, with_retries
 from .spellings import other_spelling
 from .stamp import memory_file
 
@@ -32,7 +32,7 @@ TIMEOUT, PAUSE_SECONDS = (2, 3), 30
 
 # By place in Vault, and then by `ID` or `variable:ID`. A copy is empty if Vault has no such entry, and None after a denial.
 copies: dict[str, dict[str, Any]] = {}
-_state: dict[str, Any] = {"next": -math.inf, "failed": -math.inf}
+_state: dict[str, Any] = {"next": -math.inf}
 
 
 def keep_copies(backend: Any) -> None:
@@ -48,6 +48,11 @@ def keep_copies(backend: Any) -> None:
 
 def listed_as(kind: str, name: str) -> str:
     return name if kind == "connection" else f"{kind}:{name}"
+
+
+def is_listed(kind: str, name: str) -> bool:
+    """Whether `airflow.alerts` names the entry that Vault has under `name`."""
+    return any(of == kind and name in names for of, names in map(_in_vault, _listed()))
 
 
 def copy_of(backend: Any, kind: str, name: str) -> Any:
@@ -95,11 +100,9 @@ def answer_task(backend: Any, kind: str, asked: str, **rest: Any) -> Any:
         return None
     data = copy_of(backend, kind, name)
     is_row = kind == "variable" and data == {}
-    if not is_row and time.monotonic() - _state["failed"] > PAUSE_SECONDS:
-        try:
-            data = _read(backend, [listed])[listed]
-        except Unavailable:
-            _state["failed"] = time.monotonic()
+    if not is_row and not has_just_failed():
+        with suppress(Unavailable):
+            data = with_retries(lambda: _read(backend, [listed]))[listed]
     if kind == "variable" and data is None:
         raise failure(f"the API server has no copy of the variable {name!r}")
     if kind == "variable" and data == {}:
@@ -109,8 +112,18 @@ def answer_task(backend: Any, kind: str, asked: str, **rest: Any) -> Any:
     return value_of(backend, kind, name, data)
 
 
+def _listed() -> list[str]:
+    return list(json.loads(backend_list("alerts") or "[]"))
+
+
+def _in_vault(listed: str) -> tuple[str, list[str]]:
+    """The kind of a listed entry, and the names that it may have in Vault."""
+    kind, own = listed.split(":", 1) if listed.startswith("variable:") else ("connection", listed)
+    return kind, list(filter(None, (own, other_spelling(kind, own))))
+
+
 def _wanted() -> list[str]:
-    ids: list[str] = json.loads(backend_list("alerts") or "[]")
+    ids = _listed()
     # Production's bundles are often in no file that adopt sees.
     for bundle in json.loads(setting("dag_processor", "dag_bundle_config_list") or "[]"):
         given = [value for key, value in bundle.get("kwargs", {}).items() if key.endswith("conn_id") and value]
@@ -165,10 +178,9 @@ def _read(backend: Any, ids: list[str]) -> dict[str, Any]:
     client = Client(ProviderBackend(**{**backend._kwargs, "timeout": TIMEOUT}).vault_client)
 
     def read(listed: str) -> Any:
-        kind, own = listed.split(":", 1) if listed.startswith("variable:") else ("connection", listed)
+        kind, names = _in_vault(listed)
         given = getattr(backend, kind + "s_path") or []
         folders = [given] if isinstance(given, str) else given
-        names = filter(None, (own, other_spelling(kind, own)))
         with suppress(Denied):
             found = (client.get_secret(f"{folder}/{name}") for name in names for folder in folders)
             return next(filter(None, found), {})

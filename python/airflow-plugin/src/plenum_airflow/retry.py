@@ -34,8 +34,12 @@ class PasswordRejected(Unavailable):
     """Not retried, because a few more attempts would make Vault lock the user out."""
 
 
+def has_just_failed() -> bool:
+    return bool(time.monotonic() - _outage.get("latest", -math.inf) < OVERTIME_SECONDS)
+
+
 def with_retries(read: Callable[[], T]) -> T:
-    if time.monotonic() - _outage.get("latest", -math.inf) < OVERTIME_SECONDS and is_handling_failure():
+    if has_just_failed() and is_handling_failure():
         raise Unavailable(_outage["cause"])
     pause = 0.1
     while True:

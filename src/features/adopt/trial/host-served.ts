@@ -36,11 +36,10 @@ export async function requireHostServed(planned: Planned, options: ServedOptions
   }
   const subjects = new Set(options.entries.map(subjectOf))
   const lookups = report.lookups.filter((one) => subjects.has(subjectOf(one)))
-  const { findings } = await compareWithReal(hub, { ...options, access, key, report: { ...report, lookups } }).catch(
-    (error: unknown) => {
-      throw error instanceof CommandError ? rowsNeeded(error.message, error.hint) : error
-    },
-  )
+  const asked = { ...options, access, key, report: { ...report, lookups }, isForRun: true }
+  const { findings } = await compareWithReal(hub, asked).catch((error: unknown) => {
+    throw error instanceof CommandError ? rowsNeeded(error.message, error.hint) : error
+  })
   const resolved = new Set(lookups.flatMap((one) => (one.outcome.kind === 'resolved' ? subjectOf(one) : [])))
   const served = new Set(findings.flatMap((one) => (one.difference === undefined ? subjectOf(one) : [])))
   const unserved = [...subjects].find((one) => !resolved.has(one) || !served.has(one))

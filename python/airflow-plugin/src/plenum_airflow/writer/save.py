@@ -10,8 +10,10 @@ import base64
 import logging
 from contextlib import suppress
 from dataclasses import dataclass, field
+from shlex import quote
 from typing import Any, Mapping
 
+from ..alert_copies import is_listed
 from ..client import Denied
 from ..config import read_kwargs, writer_kwargs_file
 from ..fingerprint import digest
@@ -78,6 +80,7 @@ class Save:
         revoked = self._vault.revoked_values() if steps else []
         for step in steps:
             _require_not_revoked(self._kind, step, revoked)
+            _require_no_copy(self._kind, step)
         self._steps = steps
 
     def write(self) -> None:
@@ -147,6 +150,20 @@ class Save:
         if row and is_of_hub(entry, self._settings["hub"]) and is_equal(data, row.after):
             marks["plenum-version"] = str(version)
         return marks
+
+
+def _require_no_copy(kind: str, step: Step) -> None:
+    """Airflow's pages can show a refusal, but no advice after a save."""
+    if is_listed(kind, step.id) and not is_equal(step.entry.data, step.data):
+        entry = quote(f"{kind}:{step.id}")
+        change = f"set {entry}" if kind == "variable" else f"edit {entry}"
+        command = (
+            f"remove {entry}" if step.data is None else change if step.entry.data else f"add {kind} {quote(step.id)}"
+        )
+        raise Refusal(
+            f"Airflow keeps {step.id} in memory for alerts, so a change needs a restart. "
+            f"Run `plenum {command}`, and then restart Airflow."
+        )
 
 
 def _require_not_revoked(kind: str, step: Step, records: list[Data]) -> None:
