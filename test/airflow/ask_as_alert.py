@@ -24,13 +24,17 @@ def as_alert():
 
 
 def for_worker():
-    """As the API server. A name server may be slower than the worker waits, so its second request must not need one."""
+    """As the API server. A name server may be slow, so it tries Vault once for all of a task's requests."""
     backend, resolve, names = ensure_secrets_loaded()[0], socket.getaddrinfo, []
-    backend.get_connection("__plenum_alert__pager")
-    socket.getaddrinfo = lambda *given: names.append(given) or resolve(*given)
-    host = backend.get_connection("__plenum_alert__pager").host
+
+    def fail(*given):
+        names.append(given)
+        raise socket.gaierror(socket.EAI_AGAIN, "no answer")
+
+    socket.getaddrinfo = fail
+    hosts = {backend.get_connection("__plenum_alert__pager").host for _ in range(2)}
     socket.getaddrinfo = resolve
-    return f"{host} after {len(names)} lookups of names"
+    return f"{' '.join(hosts)} after {len(names)} lookups of names"
 
 
 def in_child():

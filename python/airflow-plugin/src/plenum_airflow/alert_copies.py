@@ -102,7 +102,8 @@ def answer_task(backend: Any, kind: str, asked: str, **rest: Any) -> Any:
     is_row = kind == "variable" and data == {}
     if not is_row and not has_just_failed():
         with suppress(Unavailable):
-            data = with_retries(lambda: _read(backend, [listed]))[listed]
+            # A name server may take 10 of the 20 seconds that Airflow leaves for all of a task's alerts.
+            data = with_retries(lambda: _read(backend, [listed]), once=True)[listed]
     if kind == "variable" and data is None:
         raise failure(f"the API server has no copy of the variable {name!r}")
     if kind == "variable" and data == {}:

@@ -38,7 +38,7 @@ def has_just_failed() -> bool:
     return bool(time.monotonic() - _outage.get("latest", -math.inf) < OVERTIME_SECONDS)
 
 
-def with_retries(read: Callable[[], T]) -> T:
+def with_retries(read: Callable[[], T], once: bool = False) -> T:
     if has_just_failed() and is_handling_failure():
         raise Unavailable(_outage["cause"])
     pause = 0.1
@@ -52,7 +52,7 @@ def with_retries(read: Callable[[], T]) -> T:
             now, limit = time.monotonic(), _limit(error)
             since = _outage.get("first", start) if start - _outage.get("latest", -math.inf) < limit + 1 else start
             _outage.update(first=since, latest=now, cause=str(error))
-            if now - since >= limit:
+            if once or now - since >= limit:
                 raise Unavailable(f"{error} (tried for {now - since:.0f} s)") from None
         else:
             _outage.clear()
