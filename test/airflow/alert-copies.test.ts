@@ -52,7 +52,7 @@ it.each(AIRFLOW_LINES)('Airflow %s gives a copy only to an alert in an outage', 
     'right',
     'VaultLookupError',
   ])
-  expect(await server('for_worker')).toBe('right after 1 lookups of names')
+  expect(await server('for_worker')).toBe('right after 1 request')
   await hub.unseal()
   await late('after_fork')
   await hub.seal()

@@ -1,10 +1,10 @@
 """Stands for a long-running Airflow process. It runs each command on standard input, and prints one answer for it."""
 
 import os
-import socket
 import subprocess
 import sys
 
+import requests
 from airflow.configuration import ensure_secrets_loaded
 from airflow.models import Connection
 
@@ -25,16 +25,11 @@ def as_alert():
 
 def for_worker():
     """As the API server. A name server may be slow, so it tries Vault once for all of a task's requests."""
-    backend, resolve, names = ensure_secrets_loaded()[0], socket.getaddrinfo, []
-
-    def fail(*given):
-        names.append(given)
-        raise socket.gaierror(socket.EAI_AGAIN, "no answer")
-
-    socket.getaddrinfo = fail
+    backend, send, sent = ensure_secrets_loaded()[0], requests.Session.send, []
+    requests.Session.send = lambda *given, **more: sent.append(given) or send(*given, **more)
     hosts = {backend.get_connection("__plenum_alert__pager").host for _ in range(2)}
-    socket.getaddrinfo = resolve
-    return f"{' '.join(hosts)} after {len(names)} lookups of names"
+    requests.Session.send = send
+    return f"{' '.join(hosts)} after {len(sent)} request"
 
 
 def in_child():
