@@ -117,6 +117,7 @@ class VaultBackend(ProviderBackend):  # type: ignore[misc]
             found = value_of(self, kind, name, copy)
             if found is None and (text := read(name, **rest)):
                 found = text if kind == "variable" else self.deserialize_connection(name, text)
+            # If Vault had no such entry, the API server can only add a variable's row.
             if found is None and (copy is None or kind == "variable"):
                 found = from_api_server(kind, name)
         except Exception as error:  # noqa: BLE001 - its text may quote the value.

@@ -155,15 +155,19 @@ class Save:
 def _require_no_copy(kind: str, step: Step) -> None:
     """Airflow's pages can show a refusal, but no advice after a save."""
     if is_listed(kind, step.id) and not is_equal(step.entry.data, step.data):
-        entry = quote(f"{kind}:{step.id}")
-        change = f"set {entry}" if kind == "variable" else f"edit {entry}"
-        command = (
-            f"remove {entry}" if step.data is None else change if step.entry.data else f"add {kind} {quote(step.id)}"
-        )
         raise Refusal(
             f"Airflow keeps {step.id} in memory for alerts, so a change needs a restart. "
-            f"Run `plenum {command}`, and then restart Airflow."
+            f"Run `plenum {_command_for(kind, step)}`, and then restart Airflow."
         )
+
+
+def _command_for(kind: str, step: Step) -> str:
+    entry = quote(f"{kind}:{step.id}")
+    if step.data is None:
+        return f"remove {entry}"
+    if not step.entry.data:
+        return f"add {kind} {quote(step.id)}"
+    return f"set {entry}" if kind == "variable" else f"edit {entry}"
 
 
 def _require_not_revoked(kind: str, step: Step, records: list[Data]) -> None:
