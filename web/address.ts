@@ -2,9 +2,7 @@
  * URLs and navigation. The URL stores the UI's state (screen, environment and filters) and never contains a secret
  * value.
  */
-import type { EnvVar } from '../src/hub/hub.ts'
 import type { Entry } from './model/entry.ts'
-import { holdsEnvVars } from './model/env-vars.ts'
 
 type Query = Readonly<Record<string, string | undefined>>
 
@@ -48,15 +46,6 @@ export function addressOf(path: string, query: Query = {}): string {
 export function entryAddress(env: string, { kind, id, catalog }: Entry): string {
   return addressOf(`${env}/${FOLDERS[kind]}/${id}`, {
     project: kind === 'secret' ? undefined : catalog?.project,
-  })
-}
-
-/** A variable with a field of its own has its own page. Any other is shown with its entry. */
-export function envVarAddress(env: string, entry: Entry, { name, field }: EnvVar): string {
-  if (!holdsEnvVars(entry)) return entryAddress(env, entry)
-  return addressOf(`${env}/${FOLDERS.secret}/${entry.id}`, {
-    variable: name,
-    field: field === name ? undefined : field,
   })
 }
 

@@ -7,7 +7,6 @@ import { KINDS } from './model/entry.ts'
 import { Access } from './pages/access.tsx'
 import { Entries } from './pages/entries.tsx'
 import { EntryPage } from './pages/entry.tsx'
-import { EnvVarPage } from './pages/env-var.tsx'
 import { Expiry } from './pages/expiry.tsx'
 import { Home, OverviewLink } from './pages/home.tsx'
 import { LookupPage } from './pages/lookup.tsx'
@@ -33,8 +32,6 @@ function screenOf(env: string, [first = '', screen, ...rest]: readonly string[])
   if (first === 'entries' && screen === undefined) return <Entries />
   if (first === env) {
     const kind = KINDS.find((one) => FOLDERS[one] === screen)
-    const variable = kind === 'secret' ? parameter('variable') : ''
-    if (variable) return <EnvVarPage key={variable} env={env} id={rest.join('/')} name={variable} />
     if (kind) return <EntryPage env={env} kind={kind} id={rest.join('/')} project={parameter('project')} />
     if (screen === 'look-up')
       return (

@@ -10,6 +10,7 @@ import { findProject } from './layout.ts'
 import { isRoleInUse, pathForReader } from './access/readers.ts'
 import type { RolePurpose } from './access/role.ts'
 import { entriesWith } from './pages.ts'
+import { isForAirflow, TO_AIRFLOW } from './env-var-entry.ts'
 
 export interface DeliveredVar extends EnvVar {
   readonly entry: DeclaredEntry
@@ -40,9 +41,7 @@ export function envVarDefining(hub: Hub, kind: string, id: string): DeliveredVar
   return secretEnvVars(hub).find((one) => one.name === name)
 }
 
-export const TO_AIRFLOW = 'airflow'
-
-export const isForAirflow = ({ to }: Pick<EnvVar, 'to'>): boolean => to?.includes(TO_AIRFLOW) ?? true
+export { isForAirflow, TO_AIRFLOW }
 
 /** Returns the fields that only settings read. */
 export function settingFields(envVars: readonly EnvVar[] = []): Set<string> {
@@ -74,7 +73,7 @@ export function containerEnvsOf(hub: Hub): ContainerEnv[] {
       project,
       service,
       file: envFileName(project, service),
-      variables: listed.filter(({ to }) => to?.includes(service)),
+      variables: listed.filter(({ to }) => to?.includes(service)).map((one) => ({ ...one, name: one.alias ?? one.name })),
     }))
   })
 }

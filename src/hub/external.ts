@@ -3,13 +3,13 @@
  * entry because plenum.yaml has no value for it, so a user must supply the value.
  */
 import { shellQuote } from '../airflow/index.ts'
-import { isEnvSecret } from './env-secret.ts'
-import { type ListedEnvVar, listEnvVars } from './env-var-name.ts'
+import type { ListedEnvVar } from './env-var-name.ts'
 import type { DeclaredEntry, Hub, Shape } from './hub.ts'
 import { isDevelopment } from './local-vault.ts'
 import { fieldList } from './edit/shape-comment.ts'
 import { envVarName, envVarsNamed } from './pages.ts'
 import { plenum } from '../base/findings/command-line.ts'
+import { ownEnvVar } from './env-var-entry.ts'
 
 const fillHint = (): string =>
   `or run ${plenum('up --from SOURCE')} with an env file, another checkout or a development environment`
@@ -48,10 +48,8 @@ export function unsetHint(
 /** The hint for a missing entry whose shape is recorded. */
 export function addHint(entry: DeclaredEntry): string | undefined {
   const { kind, id, shape } = entry
-  if (isEnvSecret(entry))
-    return listEnvVars([entry])
-      .map((one) => setHint({ entries: [entry] }, one))
-      .join('\n')
+  const variable = ownEnvVar(entry)
+  if (variable !== undefined) return setHint({ entries: [entry] }, { ...variable, entry })
   if (shape === undefined) return undefined
   const command = `add ${kind} ${shellQuote(id)}`
   return [

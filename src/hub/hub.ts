@@ -96,6 +96,8 @@ export interface EnvVar {
   readonly isFile: boolean
   /** The compose services that get it, where `airflow` stands for all of Airflow. Default: only Airflow. */
   readonly to?: readonly string[] | undefined
+  /** The name under which the compose services get it. Default: `name`. */
+  readonly alias?: string | undefined
   /** Set if the value is not secret, so that Airflow does not mask it. */
   readonly isSetting?: true | undefined
 }

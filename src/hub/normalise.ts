@@ -19,7 +19,7 @@ import type { Complaint, DocPath } from './messages.ts'
 import { overridesLocation } from './overrides.ts'
 import { platformLogin, teamLogins } from './access/platform-login.ts'
 import { parsePort } from './port.ts'
-import { readEnvVars, withEnvVars } from './read-env-vars.ts'
+import { readEnvVars, withEnvVars, declaredEnvId, sourceOf } from './read-env-vars.ts'
 import { readRenames } from './read-renames.ts'
 import { readDeclaredTest } from './declared-test.ts'
 import { isRotationRule, readRotationRule } from './rotation-rule.ts'
@@ -44,6 +44,8 @@ import type {
 import { locationUnder, prefixOf, translatePath } from './prefix.ts'
 import { parseShapeComment } from './edit/shape-comment.ts'
 import { containersOf } from './env-vars.ts'
+import { ENV_FOLDERS } from './env-var-entry.ts'
+import type { WrittenEnvVar } from './schema/env-vars-schema.ts'
 
 export interface DraftField {
   readonly name: string
@@ -194,12 +196,13 @@ class EntryReader {
   }
 
   read({ projects, teams }: WrittenHub): DraftEntry[] {
-    for (const [project, { connections = {}, variables = {}, secrets = {} }] of Object.entries(projects)) {
+    for (const [project, { connections = {}, variables = {}, secrets = {}, env_vars: envVars = {} }] of Object.entries(projects)) {
       const at = (section: string, id: string): DocPath => ['projects', project, section, id]
       for (const [id, one] of Object.entries(connections)) this.#connection(project, id, one, at('connections', id))
       for (const [key, one] of Object.entries(variables))
         this.#variable(project, key, one, at('variables', key), teams !== undefined)
       for (const [name, one] of Object.entries(secrets)) this.#secret(project, name, one, at('secrets', name))
+      for (const [name, one] of Object.entries(envVars)) this.#envVar(project, name, one, at('env_vars', name))
     }
     return this.#entries
   }
@@ -257,6 +260,18 @@ class EntryReader {
       path: `${projectFolder(this.#hub, project)}/${name}`,
     } as const
     this.#add(declared, external, fields, path, rule)
+  }
+
+  #envVar(project: string, name: string, written: WrittenEnvVar, path: DocPath): void {
+    const id = declaredEnvId(project, name, written)
+    if (id === undefined || this.#document.leftOut?.has(`secret:${id}`) === true) return
+    const [, folder, stored] = id.split('/')
+    const [fields, source]: [DraftField[], Json] = [[], sourceOf(written)]
+    if (written.external !== true && Object.keys(source).length > 0) this.#field('value', source, 'text', path, fields)
+    // An apply moves the entry when Airflow joins or leaves its `to`.
+    const formerIds = ENV_FOLDERS.flatMap((other) => (other === folder ? [] : `${project}/${other}/${stored}`))
+    const declared = { kind: 'secret', id, project, path: `${projectFolder(this.#hub, project)}/${folder}/${stored}`, formerIds } as const
+    this.#add(declared, written.external === true, fields, path, written.rotate)
   }
 
   #add(

@@ -4,13 +4,14 @@
  * Connections and service secrets are merged key by key, and so is a connection's `extra`. `null` removes a key. Deeper
  * levels are not merged, so the keys of two references are never mixed. An override replaces a variable entirely. An
  * override that switches an entry between `external`, `uri` and individual fields also replaces the whole entry.
- * Sharing settings and a connection's `test` are kept unless the override changes them.
+ * An environment variable's override replaces its source and keeps who gets it. Sharing settings and a connection's `test` are kept unless the override changes them.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Override } from './hub.ts'
 import { SHARING } from './schema/teams-schema.ts'
 import { isMapping, type Mapping } from './value.ts'
+import { DELIVERY_KEYS } from './schema/env-vars-schema.ts'
 
 interface Merged extends Pick<Override, 'parts'> {
   readonly value: Json
@@ -30,6 +31,12 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
     return { value: { ...(isWrapped ? over : { value: over }), ...sharing } }
   }
   if (!isMapping(over)) return { value: over }
+  if (section === 'env_vars') {
+    const hasSource = Object.keys(over).some((key) => key !== 'rotate' && !DELIVERY_KEYS.includes(key))
+    const kept = Object.entries(base).filter(([key]) => !hasSource || DELIVERY_KEYS.includes(key))
+    const parts = new Map(Object.keys(over).map((key) => [key, key in base]))
+    return { value: { ...Object.fromEntries(kept), ...over }, ...(!hasSource && { parts }) }
+  }
   const isConnection = section === 'connections'
   const changesForm =
     over['external'] === true ||

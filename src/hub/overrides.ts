@@ -15,6 +15,10 @@ import { type DocPath, Findings, type Spot } from './messages.ts'
 import { covers, mergeEntry } from './override-merge.ts'
 import type { CommentKind } from './edit/entry-comment.ts'
 import { didYouMean, isMapping, type Mapping, valueAt } from './value.ts'
+import { declaredEnvId } from './read-env-vars.ts'
+import { ENV_PREFIX } from './env-var-name.ts'
+
+const OVERRIDDEN = [...Object.values(SECTIONS), 'env_vars']
 
 interface OverrideSources {
   /** Absolute path of plenum.yaml. */
@@ -128,15 +132,15 @@ class Layer {
     for (const [section, entries] of this.#pairs(
       sections,
       [name],
-      'a mapping with connections, variables or secrets',
+      'a mapping with connections, variables, secrets or env_vars',
     )) {
       const declared = valueAt(project, [section]) ?? {}
-      if (!Object.values(SECTIONS).includes(section))
+      if (!OVERRIDDEN.includes(section))
         this.#report(
           'error',
           [name, section],
-          'only connections, variables and secrets can be overridden',
-          didYouMean(section, Object.values(SECTIONS)),
+          'only connections, variables, secrets and env_vars can be overridden',
+          didYouMean(section, OVERRIDDEN),
         )
       // If the project misspells a section name (`conections`), skip the overrides for that section. Each override
       // would otherwise be reported as a new, incomplete entry. The misspelling gets its own error.
@@ -153,7 +157,8 @@ class Layer {
       const path = [...keys, id]
       const isOnlyHere = !merged.has(id)
       const { value, parts } = mergeEntry(section, merged.get(id), over, hasTeams)
-      if (over === null) {
+      if (over === null && section === 'env_vars') this.#leaveOutVariable(project, id, merged.get(id))
+      else if (over === null) {
         merged.delete(id)
         this.leftOut.add(section === 'secrets' ? `secret:${project}/${id}` : `${section.slice(0, -1)}:${id}`)
       } else merged.set(id, value)
@@ -170,6 +175,15 @@ class Layer {
       this.#entries.set(JSON.stringify(path), { environment: this.#environment, at, parts, isOnlyHere })
     }
     return Object.fromEntries(merged)
+  }
+
+  /** The declaration stays, because the variable's compose services need their env file in every environment. */
+  #leaveOutVariable(project: string, name: string, written: Json | undefined): void {
+    const { to, vault_name: stored } = isMapping(written) ? written : {}
+    const isValid = isMapping(written) && (to === undefined || Array.isArray(to)) && typeof (stored ?? '') === 'string'
+    const id = isValid ? declaredEnvId(project, name, written) : undefined
+    this.leftOut.add(`${ENV_PREFIX}${project}/${name}`)
+    if (id !== undefined) this.leftOut.add(`secret:${id}`)
   }
 
   #pairs(value: Json | undefined, path: DocPath, expected: string): [string, Json][] {

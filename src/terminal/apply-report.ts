@@ -10,6 +10,7 @@ import type { Screen } from './screen.ts'
 import type { YES } from './shared-options.ts'
 import { plural } from '../base/text/plural.ts'
 import { confirmOrFail } from './confirm.ts'
+import { countChanges } from '../core/plan/summary.ts'
 
 /** Prints the result of an apply and returns the exit status. */
 export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
@@ -29,7 +30,7 @@ export async function confirmApply(
   options: Pick<Flags<typeof YES>, 'yes' | 'environment'>,
   screen: Screen,
 ): Promise<boolean> {
-  const what = `${plural(plan.changes.length, 'change')} to environment ${options.environment} at ${address}`
+  const what = `${plural(countChanges(plan), 'change')} to environment ${options.environment} at ${address}`
   if (options.yes === true && kind === 'remote') screen.say(`applying ${what}`)
   return confirmOrFail(`apply ${what}`, options, screen)
 }
@@ -48,6 +49,8 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   const { done, notDone, left } = applied
   for (const line of notDoneLines(notDone, screen.stderrPaint)) screen.sayAlways(line)
   if (plan.changes.length > 0) screen.say(applySummary(applied))
+  if (plan.envVars !== undefined && notDone.length + left === 0)
+    screen.say('Airflow gets the changed names under env_vars when it restarts')
   if (left > 0)
     screen.sayAlways(`interrupted: ${done.length} applied, ${left} remaining; run the command again to continue`)
   screen.document({ plan: planDocument(plan), applied })

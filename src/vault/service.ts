@@ -170,17 +170,20 @@ export async function readServiceFields(
   const { mount, path, secrets, binary, envVars = [] } = describe()
   const own = (only ?? secrets).map((secret) => `${path}/${secret}`)
   const paths = new Set([...own, ...(only === undefined ? envVars.map((one) => one.path) : [])])
+  const byPath = Map.groupBy(envVars, (one) => one.path)
   const fields = await mapBounded([...paths], client.pace, async (secretPath) => {
     const lacks = (what: string): VaultError => {
       const call = { method: 'GET', path: inMount(mount, 'data', secretPath), address: client.address } as const
       return new VaultError('vault-no-field', `${mount}/${secretPath} ${what}`, call)
     }
     const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
-    const wanted = envVars.filter((one) => one.path === secretPath)
+    const wanted = byPath.get(secretPath) ?? []
     if (read.kind !== 'found' && wanted.length > 0 && wanted.every(mayLack)) return []
-    if (read.kind !== 'found') throw lacks(`is ${read.kind}; run ${plenum('plan')} to see what is missing from Vault`)
+    const [first] = own.includes(secretPath) ? [] : wanted
+    const advice = first ? `set it with ${plenum(`set ${first.name}`)}` : `run ${plenum('plan')} to see what is missing from Vault`
+    if (read.kind !== 'found') throw lacks(`is ${read.kind}; ${advice}`)
     const isOwn = own.includes(secretPath)
-    const secret = isOwn ? secretPath.slice(path.length + 1) : secretPath
+    const secret = secretPath.startsWith(`${path}/`) ? secretPath.slice(path.length + 1) : secretPath
     const fieldOf = (field: string, value: Sensitive<string>): ServiceField => ({
       secret,
       field,

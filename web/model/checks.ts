@@ -15,8 +15,9 @@ import { objectIn, textOf } from '../../src/hub/stored-fields.ts'
 import { FERNET_KEY_WARNINGS, isRefused, misspeltType, problemsOfFields } from '../../src/hub/value-problems.ts'
 import { sentence } from '../format.ts'
 import { type Catalogs, declaredEntries, type Entry, isDefinedInConfig } from './entry.ts'
-import { envVarsIn, newEnvVarsAmong, unlistedVariable } from './env-vars.ts'
+import { envVarsIn } from './env-vars.ts'
 import { type Fields, overlap } from './fields.ts'
+import { storedEnvName } from '../../src/hub/env-var-entry.ts'
 
 export interface Findings {
   /** Problems that block the write. */
@@ -49,7 +50,8 @@ export function valueFindings(entry: Entry, data: JsonObject, { exists, type, na
     changed,
     airflow,
   )
-  const added = newEnvVarsAmong(entry, [...written.keys()]).map((name) => unlistedVariable(name))
+  const name = declared ? undefined : storedEnvName(entry)
+  const added = name === undefined ? [] : [{ name, field: 'value', isFile: false }]
   for (const variable of [...envVarsIn(entry), ...added]) {
     const value = written.get(variable.field)
     const problem = value && envVarProblem(variable, textOf(value))

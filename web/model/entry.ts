@@ -9,6 +9,7 @@ import type { Reference } from '../../src/hub/hub.ts'
 import { objectFolder } from '../../src/hub/layout.ts'
 import { type CustomMetadata, PENDING_SET, PROJECT, wasApplied, writtenVersion } from '../../src/hub/formats/marks.ts'
 import { applyCommand } from '../format.ts'
+import { envNameOf } from '../../src/hub/env-var-entry.ts'
 
 export type Kind = CatalogEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
@@ -45,8 +46,6 @@ export interface Version extends Written {
   readonly state: 'there' | 'deleted' | 'destroyed'
   /** Who deleted this version, and when. */
   readonly deletion?: Written | undefined
-  /** Set if this version did not change the variable that is shown, but is the oldest that Vault keeps. */
-  readonly isOlder?: true
 }
 
 /** The current version of an entry, plus all its versions, newest first. */
@@ -111,6 +110,15 @@ export function entryIn(catalog: Catalog, kind: Kind, name: string): Entry {
 
 export function nameOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
   return kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
+}
+
+/** Returns what users call the entry: its ID, or the name of the environment variable that it is. */
+export function titleOf(entry: Pick<Entry, 'kind' | 'id' | 'declared'>): string {
+  return envNameOf(entry) ?? entry.id
+}
+
+export function kindOf(entry: Pick<Entry, 'kind' | 'id'>): string {
+  return envNameOf(entry) === undefined ? (entry.kind === 'secret' ? 'service secret' : entry.kind) : 'environment variable'
 }
 
 /**

@@ -5,6 +5,7 @@ import { canGenerate, namesFormat } from '../../src/airflow/credential-fields.ts
 import { isSensitiveName } from '../../src/airflow/sensitive-names.ts'
 import { joinFieldPath, splitFieldPath } from '../../src/hub/field-path.ts'
 import { type Entry, isDefinedInConfig } from './entry.ts'
+import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
 
 export interface FormRow {
   readonly name: string
@@ -22,7 +23,7 @@ export interface FormRow {
 export function rowsOf(entry: Entry, type: string, names: readonly string[]): FormRow[] {
   const { kind, id } = entry
   if (kind !== 'connection') {
-    return [...new Set(kind === 'variable' ? ['value', ...names] : names)].map((name) => ({
+    return [...new Set(kind === 'variable' || isEnvVarEntry(entry) ? ['value', ...names] : names)].map((name) => ({
       name,
       label: splitFieldPath(name).join('.'),
       isExtra: false,

@@ -15,7 +15,7 @@ import {
   belongsToOtherProject,
   nameProblem,
 } from './entry.ts'
-import { envVarFinder, envVarNameProblem, holderFinder, type Listed } from './env-vars.ts'
+import { envVarFinder, envVarNameProblem, type Listed, newEnvVarEntry } from './env-vars.ts'
 import { dataOf, readEdit } from './fields.ts'
 import { connectionFrom, envNameOf } from './formats.ts'
 
@@ -42,7 +42,7 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
   )
 
   const findListed = envVarFinder(catalogs)
-  const holderOf = holderFinder(catalog)
+  const entryOfNew = newEnvVarEntry(catalog)
   const written = new Map<string, string>()
 
   function listedOutcome({ entry, field, isFile }: Listed, text: string): Outcome {
@@ -59,7 +59,7 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
 
   function newVariable(name: string, value: string): Outcome {
     const leftOut = envVarNameProblem(name) ?? (value === '' ? 'The value is empty.' : undefined)
-    return leftOut === undefined ? { entry: holderOf(name), field: name, data: { [name]: value } } : { leftOut }
+    return leftOut === undefined ? { entry: entryOfNew(name), field: 'value', data: { value } } : { leftOut }
   }
 
   function outcomeOf(name: string, value: string): Outcome {

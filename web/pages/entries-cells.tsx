@@ -1,9 +1,8 @@
 /** Renders the cells of one row in the entry list. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { isForAirflow } from '../../src/hub/env-vars.ts'
-import { entryAddress, envVarAddress } from '../address.ts'
+import { entryAddress } from '../address.ts'
 import { editedIn, nameOf } from '../model/entry.ts'
-import { holdsEnvVars } from '../model/env-vars.ts'
 import type { DagUsage } from '../model/published.ts'
 import { usageCaveats } from '../model/usage.ts'
 import { Age } from '../parts/notices.tsx'
@@ -11,6 +10,7 @@ import { attentionTo, type Item } from '../vault/inventory.ts'
 import { isRequestFailure } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
 import { type Column, detailsOf, issuesOf, type Row, sharingText } from './entries-rows.ts'
+import { envNameOf, ownEnvVar } from '../../src/hub/env-var-entry.ts'
 
 const KIND_NAMES = { connection: 'connection', variable: 'variable', secret: 'service secret' }
 const SOURCES = { here: 'Vault', both: 'both', 'plenum.yaml': 'plenum.yaml' }
@@ -27,14 +27,16 @@ interface CellsProps {
 }
 
 export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: CellsProps) {
-  const { entry, items, variable } = row
+  const { entry, items, variable: pointer } = row
+  const variable = pointer ?? (entry.declared && ownEnvVar(entry.declared))
+  const name = pointer?.name ?? envNameOf(entry)
   const own = items.find((one) => one.env === env)
   const hasFailed = columns.some((column) => column.env === env && column.error !== undefined)
   const item = hasFailed ? undefined : own
   const { summary, by, rotation, usage }: Partial<ReturnType<typeof detailsOf>> = item
     ? detailsOf(item, Date.now())
     : {}
-  const origin = variable && !holdsEnvVars(entry) ? `${variable.field} of ${nameOf(entry)}` : undefined
+  const origin = pointer && (envNameOf(entry) ?? `${pointer.field} of ${nameOf(entry)}`)
   const host = origin ?? (summary?.host && `${summary.host}${summary.port === undefined ? '' : `:${summary.port}`}`)
   const sharing = sharingText(item?.entry ?? entry)
   const issues = showsIssues ? issuesOf(row) : []
@@ -43,17 +45,17 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
       <span role="rowheader" class="name">
         <input
           type="checkbox"
-          aria-label={`Select ${variable?.name ?? entry.id}`}
+          aria-label={`Select ${name ?? entry.id}`}
           checked={isSelected}
           disabled={!onSelect}
           onChange={onSelect}
         />
         <a
           data-row
-          href={rowAddress((issues[0] ?? own ?? items[0])?.env ?? env, row)}
-          title={variable?.name ?? entry.id}
+          href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)}
+          title={name ?? entry.id}
         >
-          {variable?.name ?? nameOf(entry)}
+          {name ?? nameOf(entry)}
         </a>
         {sharing && (
           <span class="tag" title={sharing}>
@@ -65,14 +67,14 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
             setting
           </span>
         )}
-        {variable && items.every((one) => !one.entry.declared) && (
+        {name && items.every((one) => !one.entry.declared) && (
           <span class="tag" title="Programs do not get it, because plenum.yaml does not list it">
             unlisted
           </span>
         )}
       </span>
       <span role="cell" class={summary?.type ? 'type' : 'type quiet'} title={summary?.type}>
-        {variable ? 'env variable' : (summary?.type ?? KIND_NAMES[entry.kind])}
+        {name ? 'env variable' : (summary?.type ?? KIND_NAMES[entry.kind])}
       </span>
       {showsIssues ? (
         <span role="cell" class={`issue ${issues[0]?.tone}`} title={issues.map(({ text }) => text).join('\n')}>
@@ -83,7 +85,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           <span role="cell" class="host" title={host}>
             {host}
           </span>
-          <Usage item={isForDags(row) ? item : undefined} usage={usage} />
+          <Usage item={(variable ? isForAirflow(variable) : entry.kind !== 'secret') ? item : undefined} usage={usage} />
           <span role="cell" class={`rotation ${rotation ? (rotation.tone ?? '') : 'quiet'}`} title={rotation?.detail}>
             {rotation?.text ?? (item?.entry.declared?.rotate && 'unknown')}
           </span>
@@ -102,14 +104,6 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
       ))}
     </>
   )
-}
-
-function rowAddress(env: string, { entry, variable }: Row): string {
-  return variable ? envVarAddress(env, entry, variable) : entryAddress(env, entry)
-}
-
-function isForDags({ entry, variable }: Row): boolean {
-  return variable ? isForAirflow(variable) : entry.kind !== 'secret'
 }
 
 function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | undefined }) {
@@ -150,7 +144,7 @@ function stateOf(row: Row, { env, value, error }: Column) {
   const history = item?.history
   const text = issue?.label ?? (item?.lacks === 'history' ? 'unchecked' : (history?.state ?? 'none'))
   return (
-    <a tabIndex={-1} class={issue?.tone} title={issue?.text} href={rowAddress(env, row)}>
+    <a tabIndex={-1} class={issue?.tone} title={issue?.text} href={entryAddress(env, row.entry)}>
       {history && text === 'there' ? <Age of={history} /> : text}
     </a>
   )

@@ -1,10 +1,11 @@
 /** Builds the rows of the entry list by merging the inventories of all environments, and searches and filters them. */
 import type { EnvVar } from '../../src/hub/hub.ts'
-import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS } from '../model/entry.ts'
+import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS, kindOf, titleOf } from '../model/entry.ts'
 import { dagsOf, nextRotation, summaryOf } from '../model/published.ts'
 import type { Loaded } from '../parts/hooks.ts'
 import { attentionTo, type Inventory, isOriginal, type Item } from '../vault/inventory.ts'
 import { DAY } from '../format.ts'
+import { envNameOf } from '../../src/hub/env-var-entry.ts'
 
 export const OLD_DAYS = 180
 
@@ -17,7 +18,7 @@ export interface Row {
   readonly entry: Entry
   readonly project: string
   readonly items: Item[]
-  /** Set for the row of an environment variable. `entry` then has its value. */
+  /** Set for the row of an environment variable that points to `entry`. */
   readonly variable?: EnvVar
   /** The detail that matched the search, such as a host or a DAG. Not set if the name, type or project matched. */
   readonly match?: string
@@ -29,7 +30,8 @@ export function rowsOf(columns: readonly Column[]): Row[] {
     const { entry } = item
     const { kind, id, catalog } = entry
     const project = catalog?.project ?? ''
-    const common = `${KINDS.indexOf(kind)} ${id}${entry.sharedBy === undefined ? '' : ' (shared)'}`
+    const variable = envNameOf(entry)
+    const common = `${variable === undefined ? KINDS.indexOf(kind) : `1~ ${variable}`} ${id}${entry.sharedBy === undefined ? '' : ' (shared)'}`
     // With `teams: apart`, several teams may have an entry with the same id.
     const isOther = catalog && hasOwnFolder(catalog, kind) && (rows.get(common)?.project ?? project) !== project
     const key = isOther ? `${common} ${project}` : common
@@ -94,7 +96,7 @@ function searchableOf(row: Row): Searchable {
   const known = searchables.get(row)
   if (known !== undefined) return known
   const { entry, project, items, variable } = row
-  const own = variable ? [variable.name, 'environment variable'] : [entry.id, entry.kind]
+  const own = variable ? [variable.name, 'environment variable'] : [titleOf(entry), kindOf(entry)]
   const evident = [...own, project, entry.catalog?.owner, sharingText(entry)]
   const details: [string, string][] = []
   for (const item of items) {
@@ -130,7 +132,8 @@ export function search(rows: readonly Row[], query: string): readonly Row[] {
 /** Returns a row's issues in all environments, most severe first. */
 export function issuesOf({ items }: Row): (Pick<Attention, 'tone' | 'text'> & { readonly env: string })[] {
   const issues = items.flatMap((item) => {
-    if (item.whole) return [attentionTo(item) ?? []].flat().map((issue) => ({ ...issue, env: item.env }))
+    // The row of the variable's entry has the issues.
+    if (item.whole) return []
     const { tone, detail } = (isKnown(item) && nextRotation(item.indexed?.row, item.history, Date.now())) || {}
     const rotation = tone === 'warn' || tone === 'bad' ? { tone, text: `In ${item.env}: ${detail}` } : []
     return [attentionTo(item) ?? [], rotation].flat().map((issue) => ({ ...issue, env: item.env }))

@@ -12,7 +12,7 @@ import { counterpart, type EntrySnapshot } from '../vault/catalogs.ts'
 import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { defaultEnvironment, sessions, signedIn } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
-import { countOf, prepareCopy, prepareDelete, prepareUndelete, type Write } from '../vault/writes.ts'
+import { prepareCopy, prepareDelete, prepareUndelete, type Write } from '../vault/writes.ts'
 import { applyCommand, entryCount } from '../format.ts'
 import { useColumns, useRefresh } from './entries-loading.ts'
 import { filtered, OLD_DAYS, type Row, rowsOf, search } from './entries-rows.ts'
@@ -115,7 +115,7 @@ export function Entries() {
       {done && (
         <Notice>
           <span>
-            You {PAST[done.verb]} {entryCount(countOf(done.writes))}.
+            You {PAST[done.verb]} {entryCount(done.writes.length)}.
           </span>
           {done.verb === 'Delete' && (
             <Button

@@ -10,6 +10,7 @@ import { Button, Field, Form } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { Notice } from '../parts/notices.tsx'
 import { FieldRow, type FormProps } from './entry-field.tsx'
+import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
 
 export function EntryForm(props: FormProps) {
   const { seen, type, known, edits, mayWrite } = props
@@ -27,7 +28,7 @@ export function EntryForm(props: FormProps) {
   const mayAdd =
     mayWrite &&
     !isDefinedInConfig(entry) &&
-    (isConnection ? !names.includes('extra') && !isUri(names) : entry.kind === 'secret')
+    (isConnection ? !names.includes('extra') && !isUri(names) : entry.kind === 'secret' && !isEnvVarEntry(entry))
   const fresh = joinFieldPath([...(isConnection ? ['extra'] : []), key?.trim() ?? ''])
   const isTaken = names.some((name) => overlap(name, fresh))
   const add = () => {
@@ -37,7 +38,7 @@ export function EntryForm(props: FormProps) {
   }
   const form = formOf(type)
   return (
-    <div class={entry.kind === 'variable' ? 'fields wide' : 'fields'}>
+    <div class={entry.kind === 'variable' || isEnvVarEntry(entry) ? 'fields wide' : 'fields'}>
       {rows.filter(({ isExtra }) => !isExtra).map(line)}
       {extra.length > 0 && <h2>{form.extraLabel}</h2>}
       {extra.map(line)}

@@ -45,7 +45,7 @@ function Change({
   isLinked,
   onRestore,
 }: { version: Version; isLinked: boolean } & Pick<HistoryProps, 'onRestore'>) {
-  const { number, state, origin, isOlder } = version
+  const { number, state, origin } = version
   const { by = 'Unknown', at, reported } = origin ?? version
   const change = reported
     ? [describeVia(reported), describeFields(reported, 4)].filter(Boolean).join(': ')
@@ -53,10 +53,10 @@ function Change({
   return (
     <li class="event" aria-current={isLinked}>
       <span class="quiet">v{number}</span>
-      <span>{isOlder ? 'Oldest version kept' : by}</span>
+      <span>{by}</span>
       <Ago at={at} />
       <span class="quiet detail">
-        {isOlder ? 'earlier changes are no longer recorded' : change}
+        {change}
         {state !== 'there' && ` (version ${state})`}
         {origin && <div>{copyText(version)}</div>}
       </span>

@@ -10,17 +10,7 @@ import { formOf } from '../../src/airflow/connection-types.ts'
 import { plural } from '../../src/base/text/plural.ts'
 import { type ConnectionSummary, OMISSION_MARKER } from '../../src/hub/connection-summary.ts'
 import { addressOf, setParameter } from '../address.ts'
-import {
-  type Attention,
-  attentionOf,
-  declaredType,
-  editedIn,
-  isDefinedInConfig,
-  isEditable,
-  type Kind,
-  nameOf,
-  nameProblem,
-} from '../model/entry.ts'
+import { type Attention, attentionOf, declaredType, editedIn, isDefinedInConfig, isEditable, type Kind, nameOf, nameProblem, kindOf, titleOf } from '../model/entry.ts'
 import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'
 import { isUri, rowsOf } from '../model/form.ts'
 import { type Indexed, indexedVersion, summaryOf } from '../model/published.ts'
@@ -48,6 +38,8 @@ import { type EditConflict, EditConflictDialog, readEditConflict } from './entry
 import { EntrySide } from './entry-side.tsx'
 import { takeDraft } from './new-entry.tsx'
 import { explainDenial } from '../vault/current-declarations.ts'
+import { storedEnvName } from '../../src/hub/env-var-entry.ts'
+import { envVarNameProblem } from '../model/env-vars.ts'
 
 export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind; id: string; project: string }) {
   useTitle(`${id} in ${env}`)
@@ -105,7 +97,8 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
   useUnsaved(edits.size > 0)
 
   const isThere = history?.state === 'there'
-  const badName = history ? undefined : nameProblem(entry.kind, nameOf(entry))
+  const variable = entry.declared ? undefined : storedEnvName(entry)?.split('.')[0]
+  const badName = history || entry.declared ? undefined : variable ? envVarNameProblem(variable) : nameProblem(entry.kind, nameOf(entry))
   const mayRead = may('read', kv('data', entry.path))
   const isOwn = entry.sharedBy === undefined
   const mayWrite =
@@ -194,14 +187,14 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
                 / <a href={addressOf('entries', { find: project })}>{project}</a>
               </>
             )}{' '}
-            / {entry.kind === 'secret' ? 'service secret' : entry.kind}
+            / {kindOf(entry)}
             {[isOwn && entry.catalog?.owner && `Owner: ${entry.catalog.owner}`, sharingText(entry)].map(
               (fact) => fact && ` · ${fact}`,
             )}{' '}
             · <a href={addressOf(`${env}/access`, { find: entry.path })}>Who can read it</a>
           </p>
           <h1>
-            <code>{entry.id}</code> <Tag env={env} />
+            <code>{titleOf(entry)}</code> <Tag env={env} />
           </h1>
           {isThere && entry.kind === 'connection' && <Address summary={summary} />}
         </div>
@@ -265,7 +258,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
               <span>
                 {history
                   ? `Version ${history.number} is ${history.state}.`
-                  : `This ${entry.kind} does not exist in ${env}.`}{' '}
+                  : `This ${kindOf(entry)} does not exist in ${env}.`}{' '}
                 {badName} {mayWrite && `Fill in the fields to ${history ? 'save a new version' : 'create it'}.`}
               </span>
               {isOwn && history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (

@@ -4,7 +4,7 @@
  */
 import { useId, useState } from 'preact/hooks'
 import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'
-import { entryAddress, envVarAddress, go } from '../address.ts'
+import { entryAddress, go } from '../address.ts'
 import {
   declaredElsewhere,
   belongsToOtherProject,
@@ -15,7 +15,7 @@ import {
   nameProblem,
 } from '../model/entry.ts'
 import { idErrors } from '../model/checks.ts'
-import { envVarFinder, envVarNameProblem, holderFinder, unlistedVariable } from '../model/env-vars.ts'
+import { envVarFinder, envVarNameProblem, newEnvVarEntry } from '../model/env-vars.ts'
 import { editOf, type Edits, fieldsOf } from '../model/fields.ts'
 import { connectionFrom } from '../model/formats.ts'
 import { Button, Choice, Field, Form } from '../parts/controls.tsx'
@@ -66,12 +66,11 @@ export function NewEntry({ places, onClose }: { places: WritableEnvironments; on
   const { run, error, isBusy } = useAction()
   const isFromFields = kind === 'connection' && text.trim() === ''
   const openEnvVar = () => {
-    const variable = unlistedVariable(name.trim())
-    const problem = envVarNameProblem(variable.name)
+    const problem = envVarNameProblem(name.trim())
     if (problem !== undefined) throw new Error(problem)
-    const listed = envVarFinder(catalog.teams === 'apart' ? [catalog] : catalogs)(variable.name)[0]
-    if (listed) setTaken(envVarAddress(env, listed.entry, listed))
-    else go(envVarAddress(env, holderFinder(catalog)(variable.name), variable))
+    const listed = envVarFinder(catalog.teams === 'apart' ? [catalog] : catalogs)(name.trim())[0]
+    if (listed) setTaken(entryAddress(env, listed.entry))
+    else go(entryAddress(env, newEnvVarEntry(catalog)(name.trim())))
   }
   const proceed = async () => {
     setTaken(undefined)

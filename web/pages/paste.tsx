@@ -3,7 +3,6 @@ import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { inStoredForm } from '../model/checks.ts'
 import type { Entry } from '../model/entry.ts'
-import { holdsEnvVars } from '../model/env-vars.ts'
 import { dataOf, fieldsOf } from '../model/fields.ts'
 import { readPasted } from '../model/paste.ts'
 import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
@@ -15,6 +14,7 @@ import { readEntrySnapshot } from '../vault/catalogs.ts'
 import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { preparePatch, prepareReplace, type Write } from '../vault/writes.ts'
 import { entryCount } from '../format.ts'
+import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
 
 const EXAMPLE = 'API_KEY=…\nAIRFLOW_CONN_ORDERS=postgres://app:password@db:5432/orders\nAIRFLOW_VAR_REGION=eu-west-1'
 
@@ -34,8 +34,6 @@ export function Paste({
   const lines = useMemo(() => readPasted(text, catalogs, catalog, secret.trim()), [text, catalog, secret])
   const taken = lines.filter((line) => 'entry' in line)
   const targets = [...new Map(taken.map((line) => [line.entry.path, line])).values()]
-  const count =
-    taken.filter(({ entry }) => holdsEnvVars(entry)).length + targets.filter(({ entry }) => !holdsEnvVars(entry)).length
   const prepare = async () => {
     onReview(
       await mapBounded(targets, MAX_PARALLEL_REQUESTS, async ({ entry }) => {
@@ -107,7 +105,7 @@ export function Paste({
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button look="main" isBusy={isBusy || targets.length === 0}>
-            {targets.length === 0 ? 'Review' : `Review ${entryCount(count)}`}
+            {targets.length === 0 ? 'Review' : `Review ${entryCount(targets.length)}`}
           </Button>
         </div>
       </Form>
@@ -116,7 +114,7 @@ export function Paste({
 }
 
 function Target({ name, entry, field }: { name: string; entry: Entry; field?: string }) {
-  if (holdsEnvVars(entry)) return <td>environment variable</td>
+  if (isEnvVarEntry(entry)) return <td>environment variable</td>
   const part = field !== undefined && field !== name ? `${field} of` : entry.kind === 'secret' ? 'field of' : entry.kind
   return (
     <td>

@@ -2,12 +2,13 @@
 import { WHOLE_URL } from '../../src/base/text/whole-url.ts'
 import type { EnvVar } from '../../src/hub/hub.ts'
 import { isForAirflow } from '../../src/hub/env-vars.ts'
-import { entryAddress, envVarAddress } from '../address.ts'
-import { holdsEnvVars, type Listed, restartText } from '../model/env-vars.ts'
+import { entryAddress } from '../address.ts'
+import { type Listed, restartText } from '../model/env-vars.ts'
 import { overlap } from '../model/fields.ts'
 import { readEntrySnapshot } from '../vault/catalogs.ts'
 import { useLoad } from './hooks.ts'
 import { Pending, Prose } from './notices.tsx'
+import { isPointer } from '../../src/hub/env-var-entry.ts'
 
 const hasField = (names: readonly string[], { field }: EnvVar) =>
   names.some((name) => field === WHOLE_URL || overlap(name, field))
@@ -19,7 +20,7 @@ export function EnvVarList({ variables, names }: { variables: readonly EnvVar[];
         <p key={one.name}>
           <code>{one.name}</code>{' '}
           <span class="quiet">
-            {one.field !== one.name && `from the field ${one.field}`} {one.isFile && '(as a file)'}
+            {one.field !== one.name && one.field !== 'value' && `from the field ${one.field}`} {one.isFile && '(as a file)'}
           </span>{' '}
           {!hasField(names, one) && <span class="warn">(no value)</span>}
         </p>
@@ -41,8 +42,8 @@ export function EnvVarVerdict({ env, listed }: { env: string; listed: Listed }) 
         <code>{name}</code> is an environment variable{isMissing && ` without a value in ${env}`}
       </h2>
       <p>
-        {holdsEnvVars(entry) ? (
-          <a href={envVarAddress(env, entry, listed)}>Open {name}</a>
+        {!isPointer(listed) ? (
+          <a href={entryAddress(env, entry)}>Open {name}</a>
         ) : (
           <>
             It comes from the field <code>{field}</code> of <a href={entryAddress(env, entry)}>{entry.id}</a>

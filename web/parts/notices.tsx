@@ -10,12 +10,6 @@ import { RETRY_DELAY_MS, type Loaded } from './hooks.ts'
 
 export function Age({ of: version }: { of: Version }) {
   const { at, by } = version.origin ?? version
-  if (version.isOlder)
-    return (
-      <span class="age" title={`Before ${timeText(at)}`}>
-        &gt; {ageText(Date.now() - at)}
-      </span>
-    )
   return (
     <span class="age" title={`Version ${version.number}, ${timeText(at)}${by ? `, by ${by}` : ''}`}>
       {ageText(Date.now() - at)}

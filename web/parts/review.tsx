@@ -6,21 +6,23 @@ import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { DeclarationResponse } from '../../src/hub/formats/ui-format.ts'
 import type { Findings } from '../model/checks.ts'
-import { changeNotes, envVarsIn, holdsEnvVars } from '../model/env-vars.ts'
+import { changeNotes } from '../model/env-vars.ts'
 import type { EntrySnapshot } from '../vault/catalogs.ts'
-import { editDeclarations, envVarEdits } from '../vault/declarations.ts'
+import { editDeclarations } from '../vault/declarations.ts'
 import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { isLocal } from '../vault/local.ts'
 import { isRequestFailure } from '../vault/request.ts'
 import { environmentNotes, idFindings } from '../vault/new-entry-checks.ts'
-import { countOf, executeWrites, isWritten, type Write } from '../vault/writes.ts'
+import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
 import { declareCommand, entryCount, messageOf, sentence } from '../format.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction, useLoad } from './hooks.ts'
 import { Command, Pending, Prose, Tag, ErrorNotice } from './notices.tsx'
-import { EnvVarListing } from './review-env-vars.tsx'
+import { EnvVarMasks } from './review-env-vars.tsx'
 import { untilDeclared } from './undeclared.tsx'
+import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
+import { kindOf, titleOf } from '../model/entry.ts'
 
 interface ReviewProps {
   readonly writes: readonly Write[]
@@ -56,7 +58,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   const [failures, setFailures] = useState<ReadonlyMap<Write, unknown>>(new Map())
   const { run, isBusy, error } = useAction()
   const [settings, setSettings] = useState<ReadonlySet<string>>(
-    () => new Set(writes.flatMap((one) => one.settings ?? [])),
+    () => new Set(writes.flatMap(({ seen, isSetting }) => (isSetting ? seen.entry.id : []))),
   )
   const checked = useLoad(() => check(writes), writes)
   const isCurrent = writes.every((write, index) => checked.value?.writes[index] === write)
@@ -66,7 +68,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
     async () =>
       new Map(
         await mapBounded(
-          due.filter((one) => isNew(one) && !holdsEnvVars(one.seen.entry)),
+          due.filter(isNew),
           MAX_PARALLEL_REQUESTS,
           async (one) => [one, await environmentNotes(one.seen)] as const,
         ),
@@ -95,13 +97,14 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
         />
       ))}
       <Pending of={checked} />
-      {edit && <Declarations due={due.filter((write) => envVarEdits(write).length === 0)} edit={edit} />}
-      {edit &&
-        due.flatMap((write) =>
-          envVarEdits(write).map((one) => (
-            <EnvVarListing write={write} edit={one} response={edit} settings={settings} onSettings={setSettings} />
-          )),
-        )}
+      {edit && 'files' in edit && edit.files.length > 0 && (
+        <EnvVarMasks
+          entries={due.filter(isNew).flatMap(({ seen: { entry } }) => (isEnvVarEntry(entry) && !entry.declared ? entry : []))}
+          settings={settings}
+          onSettings={setSettings}
+        />
+      )}
+      {edit && <Declarations due={due} edit={edit} />}
       <ErrorNotice error={error}>
         {written().length > 0 && 'The change was saved to Vault, but plenum.yaml may not have been updated.'}
       </ErrorNotice>
@@ -111,9 +114,9 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
           <Button look="main" isBusy={isBusy} onClick={() => run(save)}>
             {isPartial
               ? 'Retry the rest'
-              : countOf(writes) === 1
+              : writes.length === 1
                 ? due[0]?.action
-                : `${verb} ${entryCount(countOf(due))}`}
+                : `${verb} ${entryCount(due.length)}`}
           </Button>
         )}
       </div>
@@ -134,28 +137,25 @@ function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
   const errors = [...(write.errors ?? []), ...(findings?.errors ?? [])]
   const warnings = [...(write.warnings ?? []), ...(findings?.warnings ?? [])]
   const left = steps.filter(({ isDone }) => !isDone).map(({ name }) => name)
-  const isOfVariables = holdsEnvVars(entry) && (changes ?? write.variable) !== undefined
-  const names = new Map(isOfVariables ? envVarsIn(entry).map(({ field, name }) => [field, name]) : [])
   const version =
-    history?.state === 'there' ? `version ${history.number} to ${history.number + 1}` : `new ${entry.kind}`
-  const what = isOfVariables ? entry.catalog?.project : version
+    history?.state === 'there' ? `version ${history.number} to ${history.number + 1}` : `new ${kindOf(entry)}`
   const isValid = changes && entry.kind !== 'secret' && !loss && errors.length + warnings.length === 0
   return (
     <section class="reviewed">
       <div class="tools">
         <h3>
-          {isOfVariables ? 'Environment variables' : <code>{entry.id}</code>} <Tag env={env} />
+          <code>{titleOf(entry)}</code> <Tag env={env} />
         </h3>
         <small>
-          {isWritten(write) ? 'Saved' : errors.length > 0 ? 'Cannot be saved' : changes ? what : action}
-          {isNew(write) && !isOfVariables && entry.catalog && ` · ${entry.catalog.project}`}
+          {isWritten(write) ? 'Saved' : errors.length > 0 ? 'Cannot be saved' : changes ? version : action}
+          {isNew(write) && entry.catalog && ` · ${entry.catalog.project}`}
         </small>
       </div>
       {changes && (
         <ul class="changes">
           {Array.from(changes, ([name, change]) => (
             <li key={name} class={change}>
-              <code>{names.get(name) ?? name}</code> <small>{change}</small>
+              <code>{name}</code> <small>{change}</small>
             </li>
           ))}
         </ul>

@@ -23,7 +23,6 @@ import {
   projectOf,
   unappliedIssue,
 } from '../model/entry.ts'
-import { envVarsIn, holdsEnvVars } from '../model/env-vars.ts'
 import { unusableReasonFromNames } from '../model/fields.ts'
 import { dagUsage, type Indexed, indexedVersion } from '../model/published.ts'
 import { type Copies, copyIssue, hidingIssue, ownerOfCopy, publishedStale } from '../model/sharing.ts'
@@ -65,8 +64,6 @@ export interface Item {
    */
   asOf?: number | undefined
   loss?: string | undefined
-  /** The names of its fields. Read only for an entry that serves environment variables. */
-  names?: ReadonlySet<string> | undefined
   /** For the item of an environment variable: the item of its entry, from which it is derived. */
   readonly whole?: Item
   /** The entry's copies whose metadata is known. */
@@ -365,8 +362,6 @@ function setItemHistory(item: Item, history: History | undefined, isIndexed = fa
   item.asOf = undefined
   item.loss = published === undefined && isChecked ? checked.loss : (published ?? undefined)
   item.lacks = needsCheck && published === undefined && !isChecked && isOriginal(item) ? 'names' : undefined
-  item.names = undefined
-  if (history?.state === 'there' && servesEnvVars(entry)) item.lacks = 'names'
   if (history?.state === 'there') fillCopiesFromCache(item, history)
 }
 
@@ -398,7 +393,7 @@ function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalog
   const urgency = (item: Item): number => {
     const { lacks, asOf, indexed, entry } = item
     if (!isUnconfirmed(item)) return 0
-    if (servesEnvVars(entry) || changed.has(entry.path)) return lacks === 'history' ? 5 : 3
+    if (changed.has(entry.path)) return lacks === 'history' ? 5 : 3
     if (lacks === 'history' && (copies.has(entry.path) || entry.declared?.isUnapplied)) return 4
     if (indexed === undefined) return 0
     if (lacks === 'history') return 4
@@ -412,10 +407,11 @@ function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalog
     .map(({ item }) => item)
 }
 
-function servesEnvVars(entry: Entry): boolean {
-  return holdsEnvVars(entry) || envVarsIn(entry).length > 0
-}
 
+/** Returns whether `complete` has anything to fetch for this item. */
+export function isUnconfirmed(item: Item): boolean {
+  return isIncomplete(item) || item.asOf !== undefined
+}
 export function isOriginal({ entry, history }: Item): boolean {
   return entry.declared !== undefined || history === undefined || !isCopy(history.marks)
 }
@@ -428,11 +424,6 @@ export function isAwaitingApply({ lacks, entry }: Item): boolean {
   return lacks === 'right' && entry.declared?.isUnapplied === true
 }
 
-/** Returns whether `complete` has anything to fetch for this item. */
-export function isUnconfirmed(item: Item): boolean {
-  return isIncomplete(item) || item.asOf !== undefined
-}
-
 /**
  * Returns an item's problem. Undefined means either that there is no problem or that the item was not checked. Use
  * `item.lacks` and `item.asOf` to tell which.
@@ -441,8 +432,6 @@ export function attentionTo(item: Item): Attention | undefined {
   const { env, entry, history, loss, lacks, indexed, copies = NO_COPIES, sources } = item
   if (isAwaitingApply(item)) return unappliedIssue(env)
   if (lacks === 'history' || lacks === 'right') return undefined
-  // The row of the variable's entry has that entry's issues.
-  if (item.whole) return history?.state === 'there' ? undefined : attentionOf(env, entry, history)
   const sharer = history?.state === 'there' ? knownSharer(entry, sources.catalogs, sources.indexes) : undefined
   if (sharer !== undefined) return hidingIssue(env, entry, sharer)
   if (entry.declared || !indexed?.row?.isNeeded || history === undefined || history.state === 'there')
@@ -471,7 +460,6 @@ export async function complete(item: Item): Promise<void> {
     item.lacks = undefined
     // The version was deleted in the meantime.
     if (names === undefined) return
-    item.names = new Set(names)
     item.loss ??= unusableReasonFromNames(entry, names)
     memoryOf(env).formats.set(entry.path, { number: history.number, at: history.at, loss: item.loss })
   } catch (error) {

@@ -20,7 +20,6 @@ import {
   writeVersion,
 } from '../../src/core/store/index.ts'
 import { looksLikeSetting } from '../../src/hub/env-var-values.ts'
-import type { EnvVar } from '../../src/hub/hub.ts'
 import { WHOLE_HUB } from '../../src/hub/formats/entry-index.ts'
 import { copyLoginMark } from '../../src/hub/formats/login-mark.ts'
 import {
@@ -35,7 +34,6 @@ import {
 import type { DeclarationRequest } from '../../src/hub/formats/ui-format.ts'
 import { inStoredForm, missingParts, patchInStoredForm, rotationWarnings, valueFindings } from '../model/checks.ts'
 import { declaredType, editedIn, isDefinedInConfig, isEditable, isWrittenByPlenum } from '../model/entry.ts'
-import { holdsEnvVars } from '../model/env-vars.ts'
 import {
   type Changes,
   changesBetween,
@@ -56,6 +54,7 @@ import { MAX_PARALLEL_REQUESTS, kvMount, readValues } from './kv.ts'
 import { rememberWrite } from './memory.ts'
 import { revocationCheck } from './revoked.ts'
 import { hubIn } from './site.ts'
+import { envNameOf } from '../../src/hub/env-var-entry.ts'
 
 interface Step {
   readonly name: string
@@ -79,10 +78,8 @@ export interface Write {
    * entry.
    */
   readonly declaration?: DeclarationRequest['change'] | undefined
-  /** Set if the write removes or restores this one environment variable. */
-  readonly variable?: EnvVar & { readonly change: 'unlist' | 'relist' }
-  /** The written fields that look like settings. */
-  readonly settings?: readonly string[]
+  /** Whether this is an environment variable whose value looks like a setting. */
+  readonly isSetting?: boolean
   /** The steps to run. Empty if the entry is skipped. */
   readonly steps: readonly Step[]
 }
@@ -92,10 +89,6 @@ export function isWritten({ steps }: Write): boolean {
   return steps[0]?.isDone === true
 }
 
-/** Counts each environment variable as an entry. */
-export function countOf(writes: readonly Write[]): number {
-  return writes.reduce((sum, { seen, changes }) => sum + ((holdsEnvVars(seen.entry) && changes?.size) || 1), 0)
-}
 
 /** Executes writes and returns the error of each one that failed. Calling it again resumes from the failed steps. */
 export async function executeWrites(writes: readonly Write[]): Promise<Map<Write, unknown>> {
@@ -338,15 +331,14 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
   ]
   if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret' && copies.length === 0)
     notes.push(`Team isolation is being set up. The next ${applyCommand(env)} copies this entry to its team’s folder.`)
+  const [variable, value] = [envNameOf(entry), data['value']]
   return {
     seen,
     action: `Save version ${cas + 1}`,
     ...valueFindings(entry, data, { exists, type: typeOf(seen), names: kind === 'patch' ? seen.names : [] }),
     notes,
     declaration: exists ? undefined : 'add',
-    settings: Object.entries(holdsEnvVars(entry) ? data : {}).flatMap(([name, value]) =>
-      typeof value === 'string' && looksLikeSetting(name, sensitive(value)) ? name : [],
-    ),
+    isSetting: variable !== undefined && typeof value === 'string' && looksLikeSetting(variable, sensitive(value)),
     steps,
   }
 }

@@ -4,6 +4,10 @@ export const HOSTS = {
     happened: 'the input of `join` is not a complete invitation for that command',
     fix: 'pipe the output of the matching `invite` command into `join`',
   },
+  'env-vars-unpublished': {
+    happened: 'Vault lacks the list of the names under `env_vars`, or the role may not read it',
+    fix: 'run `plenum apply`',
+  },
   'invitation-used': {
     happened: 'an invitation has expired or was already redeemed',
     fix: 'invite the host again. If you did not redeem it, somebody else may have: first run `plenum revoke host:NAME`',

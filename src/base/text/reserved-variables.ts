@@ -21,6 +21,9 @@ const RESERVED_IF_LISTED = [
   /^(?:KUBECONFIG|DOCKER_(?:CONFIG|HOST)|AWS_(?:CONFIG|SHARED_CREDENTIALS)_FILE|KRB5_CONFIG|ODBC(?:SYS|INST)?INI)$/,
 ]
 
+/** Matches the upper-case form of a name. Airflow's module gets its source, so it must suit Python too. */
+export const RESERVED_NAMES: RegExp = new RegExp([...RESERVED, ...RESERVED_IF_LISTED].map(({ source }) => source).join('|'))
+
 /** Checks a name of the form `SECRET_FIELD`. It has an underscore, so it can never be PATH, HOME or PYTHONPATH. */
 export function isReservedDerivedName(name: string): boolean {
   return RESERVED.some((pattern) => pattern.test(name))
@@ -28,7 +31,7 @@ export function isReservedDerivedName(name: string): boolean {
 
 /** Checks a name that plenum.yaml lists under `env_vars`. Some programs also read the lower-case form. */
 export function isReservedName(name: string): boolean {
-  return [...RESERVED, ...RESERVED_IF_LISTED].some((pattern) => pattern.test(name.toUpperCase()))
+  return RESERVED_NAMES.test(name.toUpperCase())
 }
 
 /** The C library and Python read these when a process starts, which is before Airflow gets its variables from Vault. */

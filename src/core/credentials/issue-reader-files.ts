@@ -21,6 +21,7 @@ import { caCopy } from './ca-copies.ts'
 import { writeClientFiles } from './client-file.ts'
 import { readRoleFolder } from './read-role-folder.ts'
 import { filesOfRole } from './role-folder.ts'
+import { canReadLists } from '../records/env-var-lists.ts'
 
 export interface WrittenReaderFiles {
   readonly credentials: IssuedCredentials
@@ -66,7 +67,10 @@ export async function writeReaderCredentials(
     ...readersOf(access).filter(isVaultRole),
   ]) {
     if (role.login === undefined && !storesLogin(hub, role, requested)) continue
-    writeClientFiles(filesOfRole(readRoleFolder(hub, role, endpoint, clusterId ?? storeId)))
+    const folder = readRoleFolder(hub, role, endpoint, clusterId ?? storeId)
+    // Airflow would not start with a module whose list it cannot read.
+    const isEarly = folder.envVars?.lists !== undefined && !(await canReadLists({ ...hub, client, signal }, role))
+    writeClientFiles(filesOfRole(isEarly ? { ...folder, envVars: undefined } : folder))
     await labelForContainers(airflowCredentialFiles(hub, role).mounted, hub.env.all())
   }
   const central = roleOf(access, centralReader(hub.hub))

@@ -15,7 +15,7 @@ import { servicesOf } from './managed-files.ts'
 import { pluginSettings } from './plugin-files.ts'
 import type { Plugin, RoleFolder, RoleLogin } from './role-folder.ts'
 import { declaredService } from './service-file.ts'
-import { listedVariables } from '../env-files/declared.ts'
+import { envVarSource } from './env-vars-files.ts'
 
 /**
  * `clusterId` identifies the Vault that issued a service's credentials.
@@ -43,7 +43,7 @@ export function readRoleFolder(
     login: hasLogin ? { role: role.name, ...requireCredentials(hub, role, endpoint.storeId) } : undefined,
     service: purpose.kind === 'project' ? { clusterId, ...declaredService(hub.hub, purpose.project) } : undefined,
     options: isAirflow ? settingsOptions(hub, role, endpoint) : undefined,
-    envVars: isAirflow ? listedVariables(hub.hub, purpose) : [],
+    envVars: isAirflow ? envVarSource(hub.hub, purpose) : {},
     settingsFiles: [files.settings, ...(isCentral ? [hub.run.airflowEnv(hub.environment)] : [])],
     plugin: readPlugin(hub, servesPage(hub, role)),
     agentToken: hub.target.agent && agentTokenOf(files),

@@ -29,8 +29,7 @@ import { managedFiles } from './managed-files.ts'
 import { packageFiles, programFile } from './package-files.ts'
 import { PAGE_LOGIN, pluginFiles, type PluginSettings, pluginText, WRITER_LOGIN } from './plugin-files.ts'
 import { waitProgram } from './wait-program.ts'
-import { envVarsFiles } from './env-vars-files.ts'
-import type { ListedVariable } from '../../vault/listed-variables.ts'
+import { envVarsFiles, type EnvVarSource } from './env-vars-files.ts'
 
 export interface RoleLogin extends Credentials {
   /** The role's name in Vault. */
@@ -59,8 +58,8 @@ export interface RoleFolder {
   readonly service: Omit<ServiceFile, 'format' | 'addresses'> | undefined
   /** Only for Airflow's roles. */
   readonly options: SettingsOptions | undefined
-  /** The variables that Airflow gets with this role. */
-  readonly envVars: readonly ListedVariable[]
+  /** Undefined leaves the files for `env_vars` as they are. */
+  readonly envVars: EnvVarSource | undefined
   readonly settingsFiles: readonly string[]
   readonly plugin: Plugin
   /** Only if the environment has `agent`. */
@@ -191,7 +190,7 @@ function pythonFiles(path: string, folder: RoleFolder, options: SettingsOptions,
     options.packageFolder === undefined
       ? plugin.map((one) => absent(one.path))
       : [...packageFiles(path, options), ...plugin]
-  return [...code, ...envVarsFiles(path, folder.envVars)]
+  return [...code, ...(folder.envVars ? envVarsFiles(path, folder.envVars) : [])]
 }
 
 /** For an API server that has its own Unix user. It finds the package and the certificates in the role's folder. */

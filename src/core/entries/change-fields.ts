@@ -64,8 +64,8 @@ import {
 import { inHookForm } from '../../hub/hook-form.ts'
 import { isRevokedVersion, PROJECT } from '../../hub/formats/marks.ts'
 import { restartNotes } from './restart-notes.ts'
-import { envVarName } from '../../hub/pages.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -77,8 +77,8 @@ interface FieldChanges {
   readonly mustBeComplete?: boolean
   /** Set if the user named this environment variable instead of its entry. */
   readonly variable?: NamedEnvVar | undefined
-  /** The change to the variable's line under `env_vars`, which is saved together with its value. */
-  readonly listing?: Pick<EntryReview, 'action' | 'notes'> & { readonly edits: FileEdits }
+  /** The variable's new line under `env_vars`, which is saved together with its value. */
+  readonly listing?: Pick<EntryReview, 'notes'> & { readonly edits: FileEdits }
 }
 
 /** Proposes the change and saves it if it is approved. @throws {CommandError | ProblemsError | VaultError} */
@@ -94,12 +94,11 @@ export async function changeFields(
   const before: Values = content?.fields ?? new Map()
   const changes = restored === undefined ? storedChanges(session.hub, entry, before, request.changes) : request.changes
   const given = withChanges(before, changes)
-  const isRemoval = listing?.action === 'remove'
-  if (restored === undefined && !isRemoval) requireUsable(session, entry, content, given)
+  if (restored === undefined) requireUsable(session, entry, content, given)
 
   const edits = listing?.edits ?? new FileEdits(session)
   const notes = [...(listing?.notes ?? [])]
-  const old = entry.declared?.external === false && !isRemoval ? entry.declared : undefined
+  const old = entry.declared?.external === false ? entry.declared : undefined
   if (old !== undefined) await requireAllowedReferences(session, [old])
   const places =
     old === undefined
@@ -120,9 +119,7 @@ export async function changeFields(
     ...fernetKeyWarnings(entry, before, after),
     ...unansweredWarnings(entry, nameOf(session, entry), after),
     // `env_vars` already tells a clone about a secret's listed field.
-    ...(variable !== undefined && entry.kind === 'secret' && !isRemoval
-      ? []
-      : recordChanged(edits, isRemoval ? declarationIn(edits.result(), entry) : entry.declared, before, after)),
+    ...(variable !== undefined && entry.kind === 'secret' ? [] : recordChanged(edits, entry.declared, before, after)),
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
@@ -166,14 +163,14 @@ export async function changeFields(
   return propose(
     session,
     {
-      action: listing?.action ?? (restored === undefined ? 'change' : 'restore'),
+      action: listing ? 'add' : restored === undefined ? 'change' : 'restore',
       ...(variable && {
         envVar: variable.name,
         afterwards: restartNotes(
           session,
           entry.declared,
           [variable.field],
-          listing?.action === 'remove' ? 'removed' : before.has(variable.field) ? 'changed' : 'added',
+          before.has(variable.field) ? 'changed' : 'added',
         ),
       }),
       entry,
@@ -195,7 +192,7 @@ export async function changeFields(
         ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await twinsNotChanged(session, entry, after, changed)),
-        ...restartNotes(session, entry.declared, content === undefined || variable !== undefined ? [] : changed),
+        ...restartNotes(session, entry.declared, content === undefined || variable !== undefined || isEnvVarEntry(entry) ? [] : changed),
         ...staleVariableNotes(session, edits, entry, [...places.keys()]),
         ...overwrittenValueNotes(session, entry, before, [...places.keys()]),
         ...dependentFieldNotes(session, edits.result(), entry, changed),
@@ -219,14 +216,10 @@ export async function changeFields(
   )
 }
 
-function undoOf(session: Session, { entry, content, variable, listing }: FieldChanges, how: Write): string | null {
-  const restore = (name: string): string => commandLine(`restore ${name} ${versionOf(entry)}`)
-  if (variable === undefined)
-    return content === undefined || how.kind === 'none' ? null : restore(nameOf(session, entry))
-  const isRemoval = listing?.action === 'remove'
-  const name = envVarName((isRemoval ? session : (listing?.edits.result() ?? session)).hub, variable)
-  if (content?.fields.has(variable.field) === true && (isRemoval || how.kind !== 'none')) return restore(name)
-  return !isRemoval && listing?.edits.changesDeclarations === true ? commandLine(`remove ${name}`) : null
+function undoOf(session: Session, { entry, content, listing }: FieldChanges, how: Write): string | null {
+  const name = nameOf(listing?.edits.result() ?? session, entry)
+  if (content !== undefined && how.kind !== 'none') return commandLine(`restore ${name} ${versionOf(entry)}`)
+  return listing?.edits.changesDeclarations === true ? commandLine(`remove ${name}`) : null
 }
 
 export function badValue(message: string, hint: string): CommandError {
@@ -279,6 +272,8 @@ export function inStoredForm({ kind, declared }: Entry, changes: Changes): Chang
 }
 
 function requireUsable({ hub }: Session, entry: Entry, content: Content | undefined, after: Values): void {
+  if (isEnvVarEntry(entry) && [...after.keys()].some((field) => field !== 'value'))
+    throw badValue(`${titleOf(entry)} has no fields`, `run ${plenum('set NAME')}`)
   if (after.size === 0)
     throw badValue(
       `cannot remove the last field of ${titleOf(entry)}`,
@@ -314,7 +309,6 @@ function requireUsable({ hub }: Session, entry: Entry, content: Content | undefi
 function writeOf({ entry, content, restored }: FieldChanges, after: Values): Write {
   const changed = [...differences(content?.fields ?? new Map(), after).keys()]
   if (changed.length === 0) return { kind: 'none' }
-  if (after.size === 0 && restored === undefined) return { kind: 'delete' }
   if (content !== undefined && content.data === undefined)
     return { kind: 'patch', data: patchOf(content.fields, after) }
   const isDecided = entry.declared?.external === false

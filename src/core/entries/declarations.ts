@@ -13,6 +13,8 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { copiersOf, type Entry, titleOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
+import { storedEnvName, externalLine } from '../../hub/env-var-entry.ts'
+import type { Json } from '../../base/sensitive/index.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
@@ -44,9 +46,13 @@ export function writtenPlaces(open: OpenHub, edits: FileEdits, declared: Declare
  * Declares an entry as `external`, meaning that its values exist only in Vault. Used by `plenum add` and the web UI.
  * @throws {CommandError}
  */
-export function declareExternal(open: OpenHub, edits: FileEdits, entry: Named): void {
+export function declareExternal(open: OpenHub, edits: FileEdits, entry: Named & { readonly isSetting?: boolean | undefined }): void {
   const { file, keys } = declarationPath(open.hub, entry)
-  edits.edit(file, (text) => setValue(text, keys, { external: true }))
+  const name = storedEnvName(entry)
+  const written = name === undefined ? { external: true } : externalLine(entry.id, name, entry.isSetting ? { setting: true } : {})
+  if (name !== undefined && writtenAt(edits.text(file), keys) !== undefined)
+    throw new CommandError('entry-exists', `another environment variable is called ${name}`, { hint: 'rename that one first' })
+  edits.edit(file, (text) => setValue(text, keys, written as Json))
 }
 
 /**

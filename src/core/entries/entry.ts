@@ -18,6 +18,7 @@ import type { SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { owningFolder } from '../apply/locate.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { envNameOf } from '../../hub/env-var-entry.ts'
 
 export type Kind = DeclaredEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
@@ -80,8 +81,9 @@ export function versionOf({ stored }: Pick<Entry, 'stored'>): number {
   return stored?.currentVersion ?? 0
 }
 
-export function titleOf({ kind, id }: Pick<Entry, 'kind' | 'id'>): string {
-  return `${kind} ${visible(id)}`
+export function titleOf(entry: Pick<Entry, 'kind' | 'id'>): string {
+  const variable = envNameOf(entry)
+  return visible(variable === undefined ? `${entry.kind} ${entry.id}` : `environment variable ${variable}`)
 }
 
 /** Returns the declared fields that copy their value from this entry. */

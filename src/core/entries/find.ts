@@ -1,9 +1,9 @@
 /** Finds an entry by name, first in plenum.yaml and then in the hub's folders in Vault. No values are read. */
 import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/index.ts'
-import { listEnvVars } from '../../hub/env-var-name.ts'
+import { listEnvVars, isEnvVarLike, splitEnvVarName, type ListedEnvVar, ENV_PREFIX } from '../../hub/env-var-name.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { entryName, objectPath, optionKey, restoreHint, teamFolders } from '../../hub/index.ts'
+import { entryName, objectPath, optionKey, restoreHint, teamFolders, type DeclaredEntry, type Hub } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readMounts, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Job } from '../runtime/connect.ts'
@@ -17,9 +17,10 @@ import { declaredEntry, type Entry, isLive, type Kind, KINDS, titleOf, undeclare
 import { readInventory } from './inventory.ts'
 import { denied, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
-import { entriesWithId, envVarsNamed } from '../../hub/pages.ts'
+import { entriesWithId, envVarsNamed, envVarName } from '../../hub/pages.ts'
 import { addHint } from '../../hub/external.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { ENV_FOLDERS, envNameOf, isEnvVarEntry, isPointer } from '../../hub/env-var-entry.ts'
 
 export interface EntryOptions extends OperationOptions {
   /** True if nothing will be written, so a stopped embedded server does not have to be started. Default: false. */
@@ -87,7 +88,12 @@ export function parseName(name: string): { readonly kind: Kind | undefined; read
 
 /** Returns the entry's name for use in a suggested command line. */
 export function nameOf({ hub }: OpenHub, entry: Pick<Entry, 'kind' | 'id'>): string {
-  return entryName(entriesWithId(hub, entry.id), entry)
+  const declared = entriesWithId(hub, entry.id)
+  const own = declared.find(isEnvVarEntry)
+  const name = envNameOf(own ?? entry)
+  if (name === undefined) return entryName(declared, entry)
+  if (own !== undefined) return envVarName(hub, { name, entry: own })
+  return `${isEnvVarLike(name) ? '' : ENV_PREFIX}${hub.projects.length > 1 ? `${entry.id.split('/')[0]}/` : ''}${name}`
 }
 
 /**
@@ -109,23 +115,55 @@ export async function findEntry(session: Session, name: string, wanted?: CopyFal
 export async function unknownEntryError(session: Session, name: string): Promise<CommandError> {
   const [variable] = envVarsNamed(session.hub, name)
   if (variable !== undefined)
-    return new CommandError('entry-unknown', `${visible(name)} is an environment variable, not an entry`, {
+    return new CommandError('entry-unknown', `${visible(name)} only points to another entry`, {
       hint: `use ${plenum('set')} or \`show\` with it. Its value is the field ${variable.field} of ${nameOf(session, variable.entry)}`,
     })
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
   const { id } = parseName(name)
-  const ids = [...known.map((one) => one.id), ...listEnvVars(session.hub.entries).map((one) => one.name)]
+  const ids = [...known.map((one) => envNameOf(one) ?? one.id), ...listEnvVars(session.hub.entries).map((one) => one.name)]
   const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
   return new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {
     hint: nearest === undefined ? `run ${plenum('list')} to see all entries` : `did you mean ${visible(nearest)}?`,
   })
 }
 
+/** @throws {CommandError} if several projects list the name */
+export function envVarNamed(hub: Pick<Hub, 'entries'>, name: string): ListedEnvVar<DeclaredEntry> | undefined {
+  const found = envVarsNamed(hub, name)
+  if (found.length < 2) return found[0]
+  throw usageError(
+    `${found.length} projects list this environment variable`,
+    `specify ${found.map((one) => envVarName(hub, one)).join(' or ')}`,
+  )
+}
+
 /**
- * Returns the entry with this name. Also finds deleted entries, and declared entries that are not in Vault yet.
+ * Returns the entry with this ID, or else that of the environment variable with this name. Also finds deleted entries,
+ * and declared entries that are not in Vault yet.
  * @throws {CommandError | VaultError}
  */
-export async function entryNamed(
+export async function entryNamed(session: Session, name: string, wanted?: CopyFallback): Promise<Entry | undefined> {
+  const found = name.startsWith(ENV_PREFIX) ? undefined : await entryWithId(session, name, wanted)
+  if (found?.declared !== undefined || isLive(found?.stored)) return found
+  const variable = envVarNamed(session.hub, name)
+  if (variable !== undefined) return isPointer(variable) ? found : entryWithId(session, `secret:${variable.entry.id}`)
+  return found ?? (isEnvVarLike(name) ? unlistedVariable(session, name) : undefined)
+}
+
+/** Finds a variable that was removed, or that only another checkout lists. */
+async function unlistedVariable(session: Session, given: string): Promise<Entry | undefined> {
+  const { hub, client } = session
+  const { name, project } = splitEnvVarName(given)
+  const ids = hub.projects
+    .filter((one) => one.name === (project ?? one.name))
+    .flatMap((one) => ENV_FOLDERS.map((folder) => `${one.name}/${folder}/${name}`))
+    .filter((id) => entriesWithId(hub, id).length === 0)
+  const found = (await mapBounded(ids, client.pace, async (id) => (await undeclaredNamed(session, ['secret'], id)) ?? [])).flat()
+  return requireUnambiguous(found.filter(({ stored }) => isLive(stored))) ?? found[0]
+}
+
+/** Like `entryNamed`, but never takes the name for an environment variable's. @throws {CommandError | VaultError} */
+export async function entryWithId(
   session: Session,
   name: string,
   wanted: CopyFallback = 'original',
@@ -180,7 +218,7 @@ export function entryMissingError(session: Session, entry: Entry): CommandError 
   const { kind, stored, declared } = entry
   const name = nameOf(session, entry)
   const writer =
-    declared?.external === false ? 'apply' : kind === 'secret' ? `set ${name} FIELD` : `add ${kind} ${entry.id}`
+    declared?.external === false ? 'apply' : isEnvVarEntry(entry) ? `set ${name}` : kind === 'secret' ? `set ${name} FIELD` : `add ${kind} ${entry.id}`
   const isDeleted = stored?.versions.at(-1)?.destroyed === false
   return new CommandError(
     'entry-missing',

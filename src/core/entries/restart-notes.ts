@@ -29,12 +29,9 @@ export function restartNotes(
   const variables = changed.filter(isForAirflow).map(({ name }) => name)
   const isInPods = open.target.airflowLocation?.kubernetes !== undefined
   const hasList = open.target.chartValues !== undefined
-  const needsUpgrade =
-    isInPods && variables.length > 0 && (change === 'removed' ? hasList : change === 'added' || !hasList)
-  const names = isInPods && (needsUpgrade || !hasList) ? options : [...variables, ...options]
-  const purpose =
-    change === 'removed' ? `to take ${variables.join(', ')} from the pods` : `to give the pods ${variables.join(', ')}`
+  const names = [...variables, ...options]
   const restart = isInPods ? "restart Airflow's pods" : `restart Airflow, and any ${plenum('run')} or \`exec\``
+  const needsPackage = isInPods && variables.length > 0 && change !== 'removed' && !hasList
   const services = [...new Set(changed.flatMap(containersOf))]
   const first = servesContainers(open)
     ? ''
@@ -45,7 +42,7 @@ export function restartNotes(
   const unlisted = fields.filter(isUnlisted)
   return [
     ...(fields.some((field) => field !== 'description') ? keptCopyNotes(open.hub, declared) : []),
-    ...(needsUpgrade ? [`${purpose}, ${updateHint(open)}`] : []),
+    ...(needsPackage ? [`to give the pods ${variables.join(', ')}, ${updateHint(open)}`] : []),
     ...(names.length === 0
       ? []
       : [

@@ -41,6 +41,11 @@ import { requireNoRename } from './unfinished-rename.ts'
 import { loginSource } from '../runtime/connect.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { hasOldWiring } from '../runtime/old-wiring.ts'
+import { publishName } from './publish-name.ts'
+import { envNameOf, isEnvVarEntry } from '../../hub/env-var-entry.ts'
+import { restartNotes } from './restart-notes.ts'
+import { declarationIn } from './sources.ts'
+import { requireSplit } from '../reconcile/unsplit.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -112,10 +117,11 @@ interface Proposal
  */
 export async function propose(
   session: Session,
-  { entry, newPath, edits, announce, save, finish, ...summary }: Proposal,
+  { entry, newPath, edits, announce, save, finish, ...given }: Proposal,
   { approve }: ChangeOptions,
 ): Promise<EntryChanged> {
   const { hub } = edits.result()
+  const summary = { ...ofEnvVar(session, entry, edits, given.action), ...given }
   const updatesPolicies = (summary.action === 'add' || summary.envVar !== undefined) && isOwnStore(session)
   const review: EntryReview = {
     kind: entry.kind,
@@ -139,6 +145,7 @@ export async function propose(
   if (!(await approve(review))) return { ...untouched, status: 'declined' }
   session.signal.throwIfAborted()
   const unfinished: string[] = []
+  const waiting: string[] = []
   const write = async (): Promise<number> => {
     const now = await withStore(session, entry, requireUnchanged)
     // An apply can turn the entry into a copy, or hand it over, without writing a version.
@@ -156,7 +163,10 @@ export async function propose(
       if (isOwnStore(session)) await recordEnvironment(session)
       await publishHub(hub, { ...session, project: entry.project }, session.hub)
     }
-    for (const step of [...finish(version), ...(edits.changesDeclarations ? [publish] : [])]) {
+    const names = [summary.envVar ?? [], summary.newId ?? []].flat()
+    const list = async (): Promise<void> =>
+      void waiting.push(...(await publishName(session, { hub, project: entry.project, names, isEdited: edits.changesDeclarations })))
+    for (const step of [...finish(version), ...(edits.changesDeclarations ? [publish] : []), ...(summary.envVar ? [list] : [])]) {
       try {
         await step()
       } catch (error) {
@@ -170,7 +180,20 @@ export async function propose(
   const hasSeveralPaths = summary.action === 'rename' || hub.teams !== undefined
   const version = await (hasSeveralPaths ? withLease(session, { project: entry.project }, write) : write())
   if (summary.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
-  return { ...review, status: 'saved', version, unfinished }
+  const afterwards = review.afterwards && { afterwards: [...waiting, ...review.afterwards] }
+  return { ...review, ...afterwards, status: 'saved', version, unfinished }
+}
+
+function ofEnvVar(
+  session: Session,
+  entry: Entry,
+  edits: FileEdits,
+  action: EntryReview['action'],
+): Pick<EntryReview, 'envVar' | 'afterwards'> {
+  const declared = isEnvVarEntry(entry) ? (declarationIn(edits.result(), entry) ?? entry.declared) : undefined
+  const envVar = envNameOf(declared ?? entry)
+  const change = action === 'remove' ? 'removed' : isLive(entry.stored) ? 'changed' : 'added'
+  return envVar === undefined ? {} : { envVar, afterwards: restartNotes(session, declared, ['value'], change) }
 }
 
 /** Runs a step that follows a saved change. Its failure must not hide that the change was saved. */
@@ -207,6 +230,7 @@ export async function requireChangeable(session: Session, entry: Entry): Promise
     })
   if (!isMarked(marks)) requireApplied(session)
   if (isLive(entry.stored)) requireOriginal(entry, marks)
+  if (isEnvVarEntry(entry)) await requireSplit(session, entry.project)
   const path = `${mount}/data/${entry.path}`
   const may = await capabilitiesOn(client, [path], signal)
   if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')

@@ -15,6 +15,7 @@ import { expiryDate } from '../reconcile/expiry.ts'
 import { type Entry, expiresAt, isInSync, isLive, type Kind } from './entry.ts'
 import { type Authorship, authorshipOf, type Trace, type Writer, writerOf } from './writers.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { envNameOf } from '../../hub/env-var-entry.ts'
 
 export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly kind: Kind
@@ -34,16 +35,10 @@ export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly writtenAt: string | null
   /** A problem that needs attention, or null. */
   readonly problem: string | null
+  /** The name of the environment variable that this entry is. */
+  readonly envVar?: string
   /** The environment variables whose values the entry has. */
-  readonly envVars?: readonly EnvVarSummary[]
-  /** Set if the entry holds nothing else. */
-  readonly onlyEnvVars?: true
-}
-
-export interface EnvVarSummary extends EnvVar, Pick<EntrySummary, 'version' | 'writtenAt' | 'problem'> {
-  readonly source: string
-  /** Set if Vault has dropped the version that last changed the value. `version` is then the oldest that it keeps. */
-  readonly isOlder?: true
+  readonly envVars?: readonly EnvVar[]
 }
 
 /** Returns the entry's summary. `loss` is the reason why Airflow cannot read the entry, if any. */
@@ -55,13 +50,15 @@ export function summaryOf(
   identify: (trace: Trace) => Writer = writerOf,
 ): EntrySummary {
   const { kind, id, project = null, path, declared, stored } = entry
-  const newest = stored?.versions.at(-1)
+  const [newest, envVar] = [stored?.versions.at(-1), envNameOf(entry)]
   const fields = declared?.external === false ? [...declared.fields.keys()] : ['']
   return {
     kind,
     id,
     project,
     path,
+    ...(envVar && { envVar }),
+    ...(declared?.envVars && { envVars: declared.envVars }),
     isDeclared: declared !== undefined,
     ...(declared === undefined &&
       isLive(stored) &&

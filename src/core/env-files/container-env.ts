@@ -5,7 +5,7 @@ import { type ContainerEnv, containerEnvsOf } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
 import { type ListedVariable, textAtKeys } from '../../vault/listed-variables.ts'
-import { listedVariable } from './declared.ts'
+import { listedVariable } from '../../hub/formats/env-var-list.ts'
 import { ENV_LINES, fitsFormat } from './env-text.ts'
 
 export type ListedEnv = ContainerEnv<ListedVariable>
@@ -32,13 +32,13 @@ export async function readContainerEnv(
   { service, variables }: ListedEnv,
 ): Promise<EnvContent> {
   const paths = [...new Set(variables.map(({ path }) => path))]
-  const reads = await mapBounded(paths, client.pace, (path) =>
-    readSecret(client, mount, path, { exactNumbers: true, signal }),
+  const reads = new Map(
+    await mapBounded(paths, client.pace, async (path) => [path, await readSecret(client, mount, path, { exactNumbers: true, signal })] as const),
   )
   const values = new Map<string, Sensitive<string>>()
   const problems: string[] = []
   for (const { name, path, keys } of variables) {
-    const read = reads[paths.indexOf(path)]
+    const read = reads.get(path)
     const value = read?.kind === 'found' ? textAtKeys(read.data, keys) : undefined
     const why = value === undefined ? `${path} ${NO_VALUE}` : 'it is over 64 KiB or contains NUL'
     if (value !== undefined && fitsFormat(value, 'compose')) values.set(name, value)

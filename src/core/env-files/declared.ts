@@ -1,26 +1,14 @@
 /** Lists the variables and secrets that plenum.yaml gives a role, in the form that readers without the hub need. Pure. */
-import { type DeliveredVar, envVarsOf } from '../../hub/env-vars.ts'
-import { splitFieldPath } from '../../hub/field-path.ts'
+import { envVarsOf } from '../../hub/env-vars.ts'
 import { type Hub, projectFolder, type RolePurpose } from '../../hub/index.ts'
 import type { ListedVariable } from '../../vault/listed-variables.ts'
 import type { ServiceFile } from '../../vault/service-folder.ts'
 import { servedSecrets } from '../../hub/rotation-admins.ts'
-
-const SETTINGS = ['host', 'port', 'schema', 'login']
+import { listedVariable } from '../../hub/formats/env-var-list.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 export function listedVariables(hub: Hub, purpose: RolePurpose): ListedVariable[] {
   return envVarsOf(hub, purpose).map(listedVariable)
-}
-
-export function listedVariable({ name, path, field, isFile, isSetting, entry }: DeliveredVar): ListedVariable {
-  const isPlain = entry.kind === 'connection' ? SETTINGS.includes(field) : entry.fields.get(field)?.kind === 'literal'
-  return {
-    name,
-    path,
-    keys: splitFieldPath(field),
-    isFile,
-    isSecret: !isSetting && !isPlain,
-  }
 }
 
 export function declaredSecrets(
@@ -28,7 +16,7 @@ export function declaredSecrets(
   project: string,
 ): Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary' | 'envVars'> {
   const path = projectFolder(hub, project)
-  const secrets = servedSecrets(hub, project).map((entry) => ({
+  const secrets = servedSecrets(hub, project).filter((entry) => !isEnvVarEntry(entry)).map((entry) => ({
     name: entry.path.slice(path.length + 1),
     fields: [...entry.fields],
   }))

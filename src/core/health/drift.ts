@@ -22,6 +22,8 @@ import { denied, type Finding, listed, note, notChecked, type Outcome, problem }
 import { pendingFindings } from './pending.ts'
 import { watchedRoles } from '../credentials/watched-roles.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { pendingEnvVarHint } from '../plan/rows.ts'
+import { visible } from '../../base/sensitive/index.ts'
 
 const overwriteHint = (): string =>
   `run ${plenum('apply --overwrite')}, which shows the change and asks before undoing it`
@@ -94,6 +96,7 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
     ...(plan.outdated === undefined
       ? await pendingFindings(context, pending, 'not applied')
       : listed(pending, 'newer than this checkout', plan.outdated.hint)),
+    ...envVarFindings(plan, session),
     ...listed(redeclared, 'not applied', `run the pipeline or ${plenum('apply')}, unless this checkout is outdated`),
     ...[...blocked].flatMap(([hint, all]) =>
       listed(
@@ -108,6 +111,20 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const isEqual = findings.length === 0 && missing.size === 0
   const summary = isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : undefined
   return { summary, findings, ...(!hasValues && measureDrift(session.hub, plan, states)) }
+}
+
+function envVarFindings({ envVars = [], pendingEnvVars = [], outdated }: Plan, { target }: Session): Finding[] {
+  const names = abridged(
+    envVars.map(({ name }) => name),
+    6,
+  )
+  const hint = outdated?.hint ?? `run ${plenum(target.kind === 'remote' ? 'apply' : 'up')}, and restart Airflow`
+  return [
+    ...(envVars.length === 0 ? [] : [problem(visible(`env_vars differs from the list in Vault: ${names}`), hint)]),
+    ...(pendingEnvVars.length === 0
+      ? []
+      : [note(visible(`served, but not under env_vars: ${abridged(pendingEnvVars, 6)}`), pendingEnvVarHint())]),
+  ]
 }
 
 /**

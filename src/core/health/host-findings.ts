@@ -102,15 +102,19 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
 }
 
 /** A host looks up whatever is in its role's folders, but only declared entries have to arrive. */
-function ofReport(host: string, { role: name, listed, findings }: HostReport, at: Situation): Finding[] {
+function ofReport(host: string, { role: name, listed, lists = [], findings }: HostReport, at: Situation): Finding[] {
   const role = readersOf(accessOf(at.hub, at.target)).find((one) => one.name === name)
   if (role === undefined)
     return [problem(`Airflow uses role ${name}, which the hub no longer has`, joinAgain(host, at))]
   const declared = new Set(lookupsOf(at.hub, role).map(subjectOf))
   const unlisted = [...declared].filter((one) => /^(?:env|option):/.test(one) && !listed.includes(one))
-  const hint = `${joinAgain(host, at)}, then restart Airflow`
+  const added = unlisted.filter((one) => lists.length > 0 && one.startsWith('env:'))
+  const lacking = unlisted.filter((one) => !added.includes(one))
+  const rejoin = `${joinAgain(host, at)}, then restart Airflow`
+  const askAgain = `restart Airflow, and run \`systemctl start ${hostUnitName('airflow', at.hub.name, at.environment)}\` there`
   return [
-    ...(unlisted.length === 0 ? [] : [problem(`Airflow is not set up to get ${abridged(unlisted, 3)}`, hint)]),
+    ...(lacking.length === 0 ? [] : [problem(`Airflow is not set up to get ${abridged(lacking, 3)}`, rejoin)]),
+    ...(added.length === 0 ? [] : [problem(`Airflow lacked ${abridged(added, 3)} at the last report`, askAgain)]),
     ...findings.flatMap(({ subjects, ...one }) => {
       const own = subjects?.filter((subject) => declared.has(subject))
       if (own === undefined) return one

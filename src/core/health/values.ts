@@ -2,8 +2,7 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
-import { isEnvSecret } from '../../hub/env-secret.ts'
-import { setHint, unsetHint } from '../../hub/external.ts'
+import { unsetHint } from '../../hub/external.ts'
 import { type DeclaredEntry, fieldsOf, type Hub, splitFieldPath } from '../../hub/index.ts'
 import { lossOf, mayHaveField, readContent, readNames } from '../entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
@@ -16,6 +15,7 @@ import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 const about = ({ kind, id, project }: Entry): Partial<Finding> => ({ subject: `${kind}:${id}`, project })
 
@@ -91,15 +91,8 @@ export async function checkRevokedValues({ session, states, values, readsValues 
     }
     const names = [...new Set((await revoked.fieldsIn(entry, fieldsOf(entry, data))).map(({ field }) => field))]
     if (names.length === 0) return []
-    const { declared } = entry
-    if (declared !== undefined && isEnvSecret(declared) && declared.rotate === undefined) {
-      const listed = declared.envVars?.filter(({ field }) => names.includes(field)) ?? []
-      if (listed.length >= names.length)
-        return listed.map((one) =>
-          problem(`${one.name} has a revoked value`, setHint(session.hub, { ...one, entry: declared }), about(entry)),
-        )
-    }
-    const hint = `replace it with ${plenum(`${entry.declared?.rotate ? 'rotate' : 'edit'} ${nameOf(session, entry)}`)}`
+    const command = entry.declared?.rotate ? 'rotate' : isEnvVarEntry(entry) ? 'set' : 'edit'
+    const hint = `replace it with ${plenum(`${command} ${nameOf(session, entry)}`)}`
     return [problem(`${titleOf(entry)} has a revoked value (${visible(names.join(', '))})`, hint, about(entry))]
   })
   const findings = found.flat()

@@ -42,6 +42,8 @@ export interface InheritedSecretId {
 export interface HostLookups {
   readonly folders: readonly { readonly kind: 'connection' | 'variable'; readonly folder: string }[]
   readonly listed: readonly { readonly kind: 'option' | 'env'; readonly id: string }[]
+  /** The paths of the lists that name Airflow's environment variables. Default: none. */
+  readonly lists?: readonly string[] | undefined
 }
 
 export interface HostLogin extends HostName {
@@ -87,6 +89,7 @@ export const HOST_ROLES: z.ZodType<HostRole[]> = z.array(z.object({ name: NAME, 
 const LOOKUPS = z.object({
   folders: z.array(z.object({ kind: z.enum(['connection', 'variable']), folder: z.string() })),
   listed: z.array(z.object({ kind: z.enum(['option', 'env']), id: z.string() })),
+  lists: z.array(z.string()).optional(),
 })
 
 const STORED = z.intersection(

@@ -96,6 +96,7 @@ function reportRules({
   const folders = lookups.folders.map(({ folder }) => folder)
   return [
     ...entryRules(mount, folders, [{ api: 'metadata', capabilities: ['read', 'list'], why: 'the IDs to look up' }]),
+    ...(lookups.lists ?? []).map((path) => mayRead(`${mount}/data/${path}`, 'the environment variables to look up')),
     {
       path: { exact: `${mount}/data/${hostReportPath({ name: hub }, host)}` },
       capabilities: ['create', 'read', 'update'],

@@ -42,7 +42,7 @@ export function settingsDigest({ central, ca, package: python }: PodSetup): stri
   return `sha256-${hash('sha256', JSON.stringify([central.settings, ca, python?.files])).slice(0, 16)}`
 }
 
-/** Checks whether the text of generated values gives the pods this variable. */
+/** Checks whether the text of generated values gives the pods this variable, by name or through Vault's lists. */
 export function deliversVariable(text: string, name: string): boolean {
-  return text.includes(`"name": "${name}"`)
+  return text.includes('"lists": [') || text.includes(`"name": "${name}"`)
 }

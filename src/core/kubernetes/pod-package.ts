@@ -11,10 +11,9 @@ import { PACKAGE_SECRET } from '../../airflow/pod-layout.ts'
 import { backendLists, PLENUM_BACKEND, platformKwargs, type SettingsOptions } from '../../airflow/settings.ts'
 import { type HubRole, lookupFoldersOf } from '../../hub/index.ts'
 import { caseInsensitiveEntries } from '../../hub/spellings.ts'
-import { listText } from '../credentials/env-vars-files.ts'
+import { envVarSource, sourceText } from '../credentials/env-vars-files.ts'
 import { servesPage } from '../credentials/airflow-files.ts'
 import { pluginSettings, pluginText } from '../credentials/plugin-files.ts'
-import { listedVariables } from '../env-files/declared.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { PodPackage } from './pod-setup.ts'
 
@@ -39,15 +38,15 @@ export function podPackage(
   const { platform } = options
   const ofTeams = teams.map(({ purpose }) => [
     lookupFoldersOf(hub, purpose, 'connection')[0],
-    listedVariables(hub, purpose),
+    envVarSource(hub, purpose),
   ])
   const { alerts } = hub.airflow
   const ofBackend = backendLists({ caseInsensitive: caseInsensitiveEntries(hub), alerts })
   // The keys never change, because `kubectl apply` does not remove a key that has left `stringData`.
   const lists = {
     [KWARGS_FILE]: jsonText(platform ? platformKwargs(options, platform) : {}),
-    [ENV_VARS_LIST]: listText(
-      listedVariables(hub, central.purpose),
+    [ENV_VARS_LIST]: sourceText(
+      envVarSource(hub, central.purpose),
       teams.length === 0 ? undefined : Object.fromEntries(ofTeams),
     ),
     'case_insensitive.json': `${ofBackend.case_insensitive ?? '{}'}\n`,

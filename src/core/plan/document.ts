@@ -29,6 +29,7 @@
  * - `returns` (`Return`) on drift or on a change that overwrites it; always present if the reason is `goes-back`
  * - `recovers` on a change: the fields that get their last value back instead of a new one
  * - `message` and `hint` on drift whose reason is `removal`
+ * - `envVars`, the names whose line in Vault's lists is `added`, `changed` or `removed`
  * - `leftOut`, the projects that were skipped because of a broken reference
  */
 import type { Json } from '../../base/sensitive/index.ts'
@@ -71,6 +72,7 @@ export function planDocument(plan: Plan): Readonly<Record<string, Json>> {
     unmanaged: [...plan.unmanaged],
     shadowing: plan.shadowing.map(({ address, variable, where }) => ({ address, variable, where })),
     hidden: [...plan.hidden],
+    ...(plan.envVars && { envVars: plan.envVars.map(({ name, change }) => ({ name, change })) }),
     ...(plan.leftOut === undefined ? {} : { leftOut: [...plan.leftOut] }),
   }
 }

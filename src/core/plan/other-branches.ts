@@ -1,8 +1,9 @@
 /** Makes a plan keep what plenum.yaml does not declare, because another git branch may. Pure. */
-import { ENV_VARS_RULE, OPTION_RULE } from '../../hub/access/access-policies.ts'
+import { OPTION_RULE } from '../../hub/access/access-policies.ts'
 import { type Hub, layoutPolicies, namePrefix, teamCiName, URI_FIELD } from '../../hub/index.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import type { Actual, Change, Desired, Plan } from './plan.ts'
+import { ENV_VARS_RULE } from '../../hub/access/env-var-rules.ts'
 
 /** Sets `kept` to the undeclared fields of each entry, and to the undeclared rules of each policy. */
 export function withUndeclaredParts(hub: Hub, desired: readonly Desired[], actual: readonly Actual[]): Desired[] {
@@ -25,6 +26,18 @@ export function withUndeclaredParts(hub: Hub, desired: readonly Desired[], actua
     const kept = otherRules(hub, own, there)
     const isSame = [...own, ...kept].sort().join() === there.toSorted().join()
     return { ...one, kept, settings: { rules: isSame ? stored : withRules(wanted, kept) } }
+  })
+}
+
+/** Keeps each policy's rule for these paths under `data/`. */
+export function withRulesFor(paths: readonly string[], desired: readonly Desired[], actual: readonly Actual[]): Desired[] {
+  const rules = new Map(actual.filter(isSettings).map((one) => [one.address, one.managed && one.settings['rules']]))
+  return desired.map((one) => {
+    const [wanted, stored] = [isEntry(one) ? undefined : one.settings['rules'], rules.get(one.address)]
+    if (isEntry(one) || typeof wanted !== 'string' || typeof stored !== 'string') return one
+    const isKept = (block: string): boolean => !block.includes('"deny"') && paths.some((path) => block.includes(`/data/${path}" {`))
+    const kept = blocksOf(stored).filter(isKept)
+    return { ...one, kept, settings: { rules: withRules(wanted, kept) } }
   })
 }
 

@@ -7,6 +7,7 @@
  */
 import type { EntryPaths } from '../../hub/index.ts'
 import type { Fingerprint, Json } from '../../base/sensitive/index.ts'
+import type { ListChange } from '../../hub/formats/env-var-list.ts'
 
 export type SettingsKind = 'mount' | 'auth' | 'policy' | 'role'
 export type EntryKind = 'connection' | 'variable' | 'secret'
@@ -404,6 +405,10 @@ export interface Plan {
   readonly occupied?: readonly string[]
   /** The revocations whose deny rules are missing from a policy. An apply restores them. */
   readonly lostRevocations?: readonly string[]
+  /** The names under `env_vars` that Vault's lists gain, lose or serve differently. An apply publishes them last. */
+  readonly envVars?: readonly ListChange[]
+  /** The names that a command has listed in Vault, and that this plenum.yaml lacks. They stay. */
+  readonly pendingEnvVars?: readonly string[]
   /** Set if the plan keeps what other branches may need. Not displayed. */
   readonly keepsUndeclared?: true | undefined
   /** The commits to record after the apply. Not displayed. */

@@ -12,6 +12,8 @@ import {
   blockedRow,
   changeRow,
   driftRow,
+  envVarRow,
+  pendingEnvVarRow,
   fromUiRow,
   hiddenRow,
   missingRow,
@@ -64,17 +66,22 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
   const changes = (action: Change['action']): Row[] =>
     plan.changes.filter((change) => change.action === action).map((change) => changeRow(change, all))
   const fromUi = new Set(plan.fromUi)
+  const { envVars = [], pendingEnvVars = [] } = plan
   return [
     changes('update'),
     changes('create'),
     changes('mark'),
     changes('delete'),
+    // In a group of their own, so that many new names never hide a removal.
+    envVars.filter(({ change }) => change !== 'removed').map(envVarRow),
+    envVars.filter(({ change }) => change === 'removed').map(envVarRow),
     plan.drifted.map((drift) => driftRow(drift, now, all)),
     plan.blocked.map(blockedRow),
     plan.missing.map((address) => missingRow(address, plan)),
     plan.shadowing.map(shadowRow),
     plan.unmanaged.filter((address) => !fromUi.has(address)).map(unmanagedRow),
     [...fromUi].map(fromUiRow),
+    pendingEnvVars.map(pendingEnvVarRow),
     plan.hidden.map(hiddenRow),
   ]
 }
@@ -101,6 +108,7 @@ function summaryText(plan: Plan): string {
     [summary.create, 'to add'],
     [summary.update, 'to change'],
     [plan.lostRevocations?.length ?? 0, 'to revoke again'],
+    [plan.envVars?.length ?? 0, 'to publish under env_vars'],
     [summary.mark, 'to mark'],
     [summary.delete, 'to delete'],
     [summary.drifted, 'drifted'],

@@ -5,6 +5,8 @@ import { visible } from '../../base/sensitive/index.ts'
 import { hasRevoked, revertsHint, revertsText } from './held-back.ts'
 import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Plan, Shadow } from './plan.ts'
 import { plural } from '../../base/text/plural.ts'
+import type { ListChange } from '../../hub/formats/env-var-list.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Row {
   readonly sign: string
@@ -118,6 +120,24 @@ export function unmanagedRow(address: Address): Row {
   const text = 'not declared in plenum.yaml, left unchanged'
   return { ...named(address), sign: '?', tone: 'dim', text, note: '', hint: '' }
 }
+
+const LIST_ROWS = {
+  added: { sign: '+', tone: 'good', text: 'programs get it from their next start' },
+  changed: { sign: '~', tone: 'warn', text: 'its source or its readers change' },
+  removed: { sign: '-', tone: 'bad', text: 'programs no longer get it from their next start' },
+} as const
+
+export function envVarRow({ name, change }: ListChange): Row {
+  return { kind: 'env', id: name, ...LIST_ROWS[change], note: '', hint: '' }
+}
+
+export function pendingEnvVarRow(name: string): Row {
+  const text = 'added with a command and not declared in this plenum.yaml, still served'
+  return { kind: 'env', id: name, sign: '?', tone: 'dim', text, note: '', hint: pendingEnvVarHint() }
+}
+
+export const pendingEnvVarHint = (): string =>
+  `commit its line under env_vars and apply that, or run ${plenum('remove NAME')}`
 
 export function fromUiRow(address: Address): Row {
   return { ...unmanagedRow(address), text: NOT_DECLARED, hint: declareHint() }

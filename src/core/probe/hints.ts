@@ -41,8 +41,8 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     adoptHint(),
   ],
   unlisted: [
-    `run ${plenum('up')}, update any copy of the folder on Airflow's PYTHONPATH, and restart Airflow`,
-    adoptHint(),
+    `run ${plenum('apply')} to publish it. If Airflow had no variable before, or has an earlier release's files, also run ${plenum('up')} (on a joined host, join again). Then restart Airflow`,
+    `run ${plenum('apply')} to publish it. If the pods had no variable before, or have an earlier release's files, also ${adoptHint()}`,
   ],
   removeRows: [
     `remove them with ${plenum('adopt --remove-rows')} or ${plenum('import finish airflow-db')}, which keep the rows that DAGs list`,

@@ -7,6 +7,7 @@ import { type Connected, recordEnvironment } from '../runtime/check-environment.
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type ExecuteOptions, executePlan } from './execute-plan.ts'
 import { requireCurrentCheckout } from './older-checkout.ts'
+import { countChanges } from '../plan/summary.ts'
 
 interface Planned extends Pick<ExecuteOptions, 'access' | 'resolved'> {
   readonly hub: OpenHub
@@ -34,7 +35,7 @@ export async function applyInTurn<P extends Planned>(
     const planned = await steps.plan()
     const { hub, plan, access, resolved } = planned
     requireCurrentCheckout(plan)
-    const isIdle = plan.changes.length === 0
+    const isIdle = countChanges(plan) === 0
     if (!isIdle && !(await steps.approve(plan))) return { ...planned, applied: undefined }
     const hasMount = isMountReady(plan)
     const write = async (): Promise<WithResult<P>> => {

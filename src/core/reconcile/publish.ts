@@ -19,6 +19,9 @@ import { readUnappliedAccess } from './unapplied-access.ts'
 import { allowsAnyId, withdrawAnyId } from '../apply/any-id.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { additionOrder, applyOrder } from './env-var-lists.ts'
+import { type ListOrder, publishLists } from '../records/env-var-lists.ts'
+import { declaredLists } from '../../hub/formats/env-var-list.ts'
 
 export interface PublishOptions extends OperationOptions, StorePlace, Pick<Plan, 'keepsUndeclared'> {
   readonly client: VaultClient
@@ -79,6 +82,18 @@ async function publish(hub: Hub, options: PublishOptions): Promise<void> {
     )
 }
 
+/** Lists the names under `env_vars` that `before` lacks. @throws {CommandError | VaultError} */
+export function publishAddedNames(hub: Hub, before: Hub | undefined, options: PublishOptions): Promise<void> {
+  return publishNames(hub, additionOrder(hub, before), options)
+}
+
+/** @throws {CommandError | VaultError} */
+export async function publishNames(hub: Hub, order: ListOrder, { client, observer, signal }: PublishOptions): Promise<void> {
+  const published = await unlessDenied(() => publishLists({ hub, client, signal }, order))
+  if (published === 'hidden' && declaredLists(hub, order.project).size > 0)
+    leaveToOperator('the names under env_vars', observer)
+}
+
 /** Returns false if the apply failed or was interrupted. */
 export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal): boolean {
   const hasFailed =
@@ -98,6 +113,7 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
   await restoreLostRevocations({ ...options, hub }, options.observer)
   await settleArrivals(hub, plan, applied, options)
   if (options.isApplied === undefined) return publishHub(hub, options)
+  await publishNames(hub, applyOrder(hub, options.project, await isPrivateStore({ ...options, hub })), options)
   // Plenum stores each team's last applied declarations. They show when a team stops declaring an entry, which lets the
   // entry move to another team. If any entry failed to move, keep the old declarations so that the next run can retry.
   const done = new Set(applied.done.map(({ address }) => address))

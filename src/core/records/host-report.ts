@@ -19,8 +19,10 @@ export interface HostReport {
   readonly answeredAt?: number | undefined
   /** The name of Airflow's role on the host. */
   readonly role: string
-  /** The options and environment variables that the host's invitation listed, as `kind:id`. */
+  /** The options and environment variables that were looked up, as `kind:id`. */
   readonly listed: readonly string[]
+  /** The lists from which Airflow learns its environment variables. Undefined if an earlier release invited the host. */
+  readonly lists?: readonly string[] | undefined
   /** The connection or variable after which the next run continues. */
   readonly cursor: string
   readonly findings: readonly ReportedFinding[]
@@ -35,6 +37,7 @@ const REPORT = z.object({
   answeredAt: TIME.optional(),
   role: z.string(),
   listed: z.array(z.string()),
+  lists: z.array(z.string()).optional(),
   cursor: z.string(),
   oldInContainers: z.record(z.string(), z.array(z.string())).optional(),
   findings: z.array(

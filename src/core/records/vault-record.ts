@@ -29,7 +29,8 @@ export interface StoredRecord<T> {
   readonly cas: number
 }
 
-const ATTEMPTS = 5
+/** Each lost race means that another command has finished, and many may run at once. */
+const ATTEMPTS = 100
 
 function refuseDamaged(path: string): never {
   throw new CommandError('record-damaged', `${path} is damaged or was written by a newer version of Plenum`)

@@ -6,6 +6,7 @@ import { splitFieldPath } from '../../hub/field-path.ts'
 import type { DeclaredEntry } from '../../hub/hub.ts'
 import { LOGIN_SETTINGS } from '../../hub/rotation-admins.ts'
 import { textOf } from '../../hub/stored-fields.ts'
+import { storedEnvName } from '../../hub/env-var-entry.ts'
 
 export interface EntryName extends Pick<DeclaredEntry, 'kind' | 'id'> {
   readonly project?: string | undefined
@@ -66,7 +67,7 @@ export function isBarred(entry: EntryName, fields: Fields, field: string, of: st
 }
 
 function classify({ kind, id }: EntryName, field: string, value: Sensitive<Json>): string {
-  const name = kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
+  const name = kind === 'variable' ? id : (storedEnvName({ kind, id }) ?? splitFieldPath(field).at(-1) ?? field)
   return classifyName(name, textOf(value)).kind
 }
 

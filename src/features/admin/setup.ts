@@ -50,7 +50,7 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
         : `set environments.${open.environment}.vault.confined to true in plenum.yaml`,
     )
   if (options.offline === true) return firstSetup(open, options.adding ?? [])
-  const plan = await planHub(open, options).catch((cause: unknown) => {
+  const plan = await planHub(open, { ...options, adding: options.adding ?? [] }).catch((cause: unknown) => {
     if (!(cause instanceof CommandError) || cause.code !== 'token-missing') throw cause
     const hint = `run ${plenum('admin --offline')} to print the initial setup; to print later changes, use a token with the \`operator\` role`
     throw new CommandError('token-missing', cause.message, { hint, cause })

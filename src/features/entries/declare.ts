@@ -14,7 +14,7 @@ import { type EntryOptions, findEntry, inSession, entryMissingError, type Sessio
 import { policyNotes, requireChangeable } from '../../core/entries/review.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
 import { awaitingDeclaration } from '../../core/entries/undeclared.ts'
-import { publishHub } from '../../core/reconcile/publish.ts'
+import { publishHub, publishAddedNames } from '../../core/reconcile/publish.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { isCopy, objectPath, vaultNameOf } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
@@ -25,6 +25,7 @@ import type { DeclaredEntry, Shape } from '../../hub/hub.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { defaultProject } from '../../hub/default-project.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 export interface DeclarationReview {
   readonly entries: readonly { readonly kind: Kind; readonly id: string; readonly project: string }[]
@@ -112,7 +113,7 @@ async function requireNoDuplicateId({ hub, client, mount, signal }: Session, ent
  */
 export async function declareIn(
   session: Session,
-  all: readonly Entry[],
+  all: readonly (Entry & { readonly isSetting?: boolean | undefined })[],
   approve: DeclareOptions['approve'],
 ): Promise<EntriesDeclared> {
   const entries = all.filter(({ declared }) => declared === undefined).map((entry) => withProject(session, entry))
@@ -155,6 +156,7 @@ export async function declareIn(
   edits.write()
   for (const project of new Set(entries.map((one) => one.project)))
     await publishHub(declared.hub, { ...session, project })
+  if (entries.some(isEnvVarEntry)) await publishAddedNames(declared.hub, session.hub, session)
   return { ...review, status: 'saved' }
 }
 

@@ -1,45 +1,37 @@
-/** Adds or removes one environment variable. The other fields of its entry stay as they are. */
+/** Adds an environment variable, or removes one that points to another entry. */
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
-import { type Content, readContent, replacing } from '../../core/entries/content.ts'
-import { copiersOf, declaredEntry, type Entry, titleOf } from '../../core/entries/entry.ts'
-import {
-  envVarNamed,
-  listEnvVar,
-  type NamedEnvVar,
-  type ResolvedName,
-  servedFromError,
-  unlistEnvVar,
-} from '../../core/entries/env-vars.ts'
+import { type Content, readContent } from '../../core/entries/content.ts'
+import { declaredEntry, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { listEnvVar, type NamedEnvVar, pointerError } from '../../core/entries/env-vars.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { entryMissingError, inSession, nameOf, type Session } from '../../core/entries/find.ts'
+import { entryMissingError, inSession, nameOf, type Session, envVarNamed } from '../../core/entries/find.ts'
 import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { denied } from '../../core/entries/refusals.ts'
-import { afterSaving, type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
-import { isPrivateStore } from '../../core/reconcile/private-store.ts'
+import { type ChangeOptions, type EntryChanged, requireChangeable, propose } from '../../core/entries/review.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
-import { envSecretChooser, isEnvSecret } from '../../hub/env-secret.ts'
 import { splitEnvVarName } from '../../hub/env-var-name.ts'
 import { looksLikeSetting } from '../../hub/env-var-values.ts'
 import type { WrittenEnvVar } from '../../hub/schema/env-vars-schema.ts'
 import { setHint } from '../../hub/external.ts'
-import { writtenAt } from '../../hub/index.ts'
+import { setValue } from '../../hub/index.ts'
 import { ENV_NAME } from '../../hub/schema/schema.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { projectFor } from './add.ts'
-import { deliverySteps } from './deliver-name.ts'
-import { otherBranchWith } from './other-branch.ts'
-import { readSavedDeclaration, saveDeclaration } from './saved-declarations.ts'
 import { served } from './serve-added.ts'
 import { envVarName } from '../../hub/pages.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { WHOLE_URL } from '../../base/text/whole-url.ts'
+import { envVarIdChooser, externalLine } from '../../hub/env-var-entry.ts'
+import { restartNotes } from '../../core/entries/restart-notes.ts'
 
 export interface NewEnvVar extends Pick<WrittenEnvVar, 'as' | 'to' | 'setting'> {
+  /** The name under which its compose services get it. */
+  readonly alias?: string | undefined
   /** `[env:][PROJECT/]NAME` */
   readonly name: string
   readonly project?: string | undefined
@@ -60,11 +52,11 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   const project = named ?? listed?.entry.project ?? projectFor(hub, name)
   if (hub.projects.length > 0) requireProject(hub, project)
   const edits = new FileEdits(session)
-  const { as, to, setting } = asked
-  const how = { ...(as && { as }), ...(to?.length && { to }), ...(setting && { setting }) }
-  const secret = envSecretChooser(hub.entries)(project, { name, to: how.to })
-  const variable = listed ?? listEnvVar(edits, project, name, { secret, ...how })
-  const { entry, content } = await readHolder(session, variable)
+  const { as, to, alias, setting } = asked
+  const how = { ...(as && { as }), ...(to?.length && { to }), ...(alias && { name: alias }), ...(setting && { setting }) }
+  const lineOfNew = (): WrittenEnvVar => externalLine(envVarIdChooser(hub.entries)(project, { name, to: how.to }), name, how)
+  const variable = listed ?? listEnvVar(edits, project, name, lineOfNew())
+  const { entry, content } = await readEntryOf(session, variable)
   if (listed !== undefined && (content?.fields.has(variable.field) === true || Object.keys(how).length > 0))
     throw new CommandError('entry-exists', `environment variable ${name} already exists`, {
       hint: `to change its value, ${setHint(hub, listed)}. For who gets it and how, edit \`to\`, \`as\` or \`setting\` in plenum.yaml and run ${plenum('up')}`,
@@ -79,22 +71,8 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
     )
   if (content?.fields.has(variable.field) === true)
     notes.push('Vault already has a value under this name, which another branch may use: all branches share one value')
-  const change = { entry, content, changes, variable, listing: { action: 'add', edits, notes } } as const
-  const changed = await served(session, await changeFields(session, change, options))
-  return listed === undefined ? withDelivery(session, variable, changed) : changed
-}
-
-/** Adds the steps that bring a new name to other machines, which come before the restart. */
-export async function withDelivery(
-  session: Session,
-  variable: NamedEnvVar,
-  changed: EntryChanged,
-): Promise<EntryChanged> {
-  if (session.target.kind !== 'remote') return changed
-  return afterSaving(changed, async () => ({
-    ...changed,
-    afterwards: [...(await deliverySteps(session, variable)), ...(changed.afterwards ?? [])],
-  }))
+  const change = { entry, content, changes, variable, listing: { edits, notes } } as const
+  return served(session, await changeFields(session, change, options))
 }
 
 function notesOnNew({ hub, environment }: Session, name: string): string[] {
@@ -105,7 +83,7 @@ function notesOnNew({ hub, environment }: Session, name: string): string[] {
 
 export function requireOwnValue(open: OpenHub, variable: NamedEnvVar): void {
   if (variable.field === WHOLE_URL)
-    throw servedFromError(open, variable, (entry) => `run ${plenum(`set ${entry} FIELD`)} to change that connection`)
+    throw pointerError(open, variable, 'set FIELD')
 }
 
 export function requireUsableName(open: OpenHub, name: string): void {
@@ -124,76 +102,35 @@ export function requireUsableName(open: OpenHub, name: string): void {
     )
 }
 
-/** Unlists the variable. Its value is deleted only if nothing else can be using it. */
-export async function removeEnvVar(
+/** Unlists a variable that points to another entry, which keeps the value. */
+export async function removePointer(
   session: Session,
-  variable: NamedEnvVar,
+  { entry, variable }: { readonly entry: Entry; readonly variable: NamedEnvVar },
   options: ChangeOptions,
 ): Promise<EntryChanged> {
   const { name, field, entry: declared } = variable
-  const { entry, content } = await readHolder(session, variable)
+  await requireChangeable(session, entry)
   const edits = new FileEdits(session)
-  const place = envVarPath(session.hub, declared.project, name)
-  const before = edits.text(place.file)
-  unlistEnvVar(edits, variable)
-  const isUsed =
-    declared.envVars?.some((one) => one.field === field && one.name !== name) === true ||
-    copiersOf(session.hub, entry).some(({ from }) => from === field)
-  const branch = (await isPrivateStore(session)) ? otherBranchWith(session, place) : undefined
-  const keepsValue = isUsed || !isEnvSecret(declared) || branch !== undefined
-  const changes = replacing(keepsValue ? [] : [field], new Map())
+  const { file, keys } = envVarPath(session.hub, declared.project, name)
+  edits.edit(file, (text) => setValue(text, keys, undefined))
   const notes = [
-    ...(keepsValue
-      ? [`the value stays in ${titleOf(entry)}${branch === undefined ? '' : `, for branch ${branch}`}`]
-      : []),
-    ...(session.hub.environments.size > 1
-      ? [
-          'all environments share this list: the others stop serving it at their next `up`, `run` or `apply`, but keep its value',
-        ]
-      : []),
+    `the value stays in ${titleOf(entry)}`,
+    ...(session.hub.environments.size > 1 ? ['other environments stop serving it at their next `up` or `apply`'] : []),
   ]
-  const approve: ChangeOptions['approve'] = async (review) => {
-    const isApproved = await options.approve(review)
-    if (isApproved) saveDeclaration(session, { kind: 'env', id: name, project: declared.project }, before)
-    return isApproved
-  }
-  const change = { entry, content, changes, variable, listing: { action: 'remove', edits, notes } } as const
-  return served(session, await changeFields(session, change, { ...options, approve }))
+  const afterwards = restartNotes(session, { ...declared, envVars: [variable] }, [field], 'removed')
+  const save = async (): Promise<number> => versionOf(entry)
+  const removal = { envVar: name, entry, edits, fields: [], notes, afterwards, undo: null, save, finish: () => [] }
+  return propose(session, { action: 'remove', ...removal }, options)
 }
 
-/** Lists a variable again that was removed on this machine. Returns undefined if there is none of this name. */
-export async function relistEnvVar(
+async function readEntryOf(
   session: Session,
-  edits: FileEdits,
-  given: string,
-): Promise<ResolvedName | undefined> {
-  const { name, project: named } = splitEnvVarName(given)
-  for (const { name: project } of session.hub.projects.filter((one) => one.name === (named ?? one.name))) {
-    const written = savedEnvVar(session, project, name)
-    if (written === undefined) continue
-    const variable = listEnvVar(edits, project, name, written)
-    return { variable, entry: await storedEntry(session, variable) }
-  }
-  return undefined
-}
-
-export function savedEnvVar(open: OpenHub, project: string, name: string): WrittenEnvVar | undefined {
-  const before = readSavedDeclaration(open, { kind: 'env', id: name, project })
-  return writtenAt(before, envVarPath(open.hub, project, name).keys) as WrittenEnvVar | undefined
-}
-
-async function storedEntry(session: Session, { entry }: NamedEnvVar): Promise<Entry> {
-  const { client, mount, signal } = session
-  const stored = await unlessDenied(() => readSecretVersions(client, mount, entry.path, signal))
-  if (stored === 'hidden') throw await denied(session, entry, 'see')
-  return declaredEntry(entry, stored)
-}
-
-async function readHolder(
-  session: Session,
-  variable: NamedEnvVar,
+  { entry: declared }: NamedEnvVar,
 ): Promise<{ entry: Entry; content: Content | undefined }> {
-  const entry = await storedEntry(session, variable)
+  const { client, mount, signal } = session
+  const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
+  if (stored === 'hidden') throw await denied(session, declared, 'see')
+  const entry = declaredEntry(declared, stored)
   await requireChangeable(session, entry)
   await requireOneOwner(session, entry)
   return { entry, content: await readContent(session, entry) }

@@ -15,16 +15,17 @@ import { inSession, entryMissingError, type Session } from '../../core/entries/f
 import { denied } from '../../core/entries/refusals.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { catalogPath, vaultNameOf, writtenAt } from '../../hub/index.ts'
+import { catalogPath, vaultNameOf, writtenAt, namePrefix } from '../../hub/index.ts'
 import type { DeclarationRequest, DeclarationResponse } from '../../hub/formats/ui-format.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { pathsOfNew } from './add.ts'
 import { declareIn } from './declare.ts'
-import { followEnvVars } from './follow-env-vars.ts'
 import { hasSavedDeclaration, removeIn } from './remove.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
+import { serveAdded } from './serve-added.ts'
 
-type Owned = Entry & { readonly project: string }
+type Owned = Entry & { readonly project: string; readonly isSetting?: boolean | undefined }
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function followUi(
@@ -34,18 +35,26 @@ export function followUi(
 ): Promise<DeclarationResponse> {
   return inSession(hub, options, 'change', async (session) => {
     const entries: Owned[] = []
-    for (const one of named) entries.push(await writableEntry(session, one, change === 'remove' ? 'delete' : 'data'))
+    for (const one of named) entries.push({ ...(await writableEntry(session, one, change === 'remove' ? 'delete' : 'data')), isSetting: one.isSetting })
     if (change === 'remove') return undeclare(session, entries, isDryRun)
-    if (change === 'unlist') return followEnvVars(session, { change, entries: named, isDryRun })
     const absent = isDryRun ? undefined : entries.find(({ stored }) => !isLive(stored))
     if (absent !== undefined) throw entryMissingError(session, absent)
-    if (change === 'list' || change === 'relist') return followEnvVars(session, { change, entries: named, isDryRun })
     const wanted = entries.filter(
       (entry) => entry.declared === undefined && (change === 'add' || hasSavedDeclaration(session, entry)),
     )
     const { files, notes } = await declareIn(session, wanted, async () => !isDryRun)
-    return { files, notes }
+    if (!wanted.some(isEnvVarEntry)) return { files, notes }
+    const [unfinished] = !isDryRun && (await mayServe(session)) ? await serveAdded(session) : []
+    if (unfinished !== undefined) throw new CommandError('entry-unfinished', unfinished)
+    return { files, notes: [...notes, 'then restart Airflow'] }
   })
+}
+
+/** A local Vault gets the change at once, as with `plenum set`, if the user's token may write its policies. */
+async function mayServe({ hub, target, client, signal }: Session): Promise<boolean> {
+  if (target.kind === 'remote') return false
+  const path = `sys/policies/acl/${namePrefix(hub)}airflow`
+  return (await capabilitiesOn(client, [path], signal))(path, 'update') === true
 }
 
 async function writableEntry(
@@ -95,5 +104,6 @@ function isPlainExternal(session: Session, { declared }: Entry): boolean {
   const edits = new FileEdits(session)
   const [place, override] = declared === undefined ? [] : writtenPlaces(session, edits, declared)
   if (place === undefined || override !== undefined) return false
-  return JSON.stringify(writtenAt(edits.text(place.file), place.keys)) === '{"external":true}'
+  const written = JSON.stringify(writtenAt(edits.text(place.file), place.keys))
+  return written === '{"external":true}' || written === '{"external":true,"setting":true}'
 }

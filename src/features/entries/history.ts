@@ -1,10 +1,8 @@
 /** Lists who changed what: the versions of one entry, or the recent changes in a hub. No values are read. */
 import { entryFoldersOf } from '../../core/apply/index.ts'
-import { mayHaveField, readNames } from '../../core/entries/content.ts'
 import { type Entry } from '../../core/entries/entry.ts'
-import { noValueError, resolveName } from '../../core/entries/env-vars.ts'
-import { FileEdits } from '../../core/entries/file-edits.ts'
-import { entryMissingError, type EntryOptions, inSession, unknownEntryError } from '../../core/entries/find.ts'
+import { findWhole } from '../../core/entries/env-vars.ts'
+import { entryMissingError, type EntryOptions, inSession } from '../../core/entries/find.ts'
 import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
 import type { EntrySummary } from '../../core/entries/summary.ts'
 import {
@@ -23,8 +21,7 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { foldersOfProject, type Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
-import { mayHaveSet, versionsOfField } from './env-var-summary.ts'
-import { relistEnvVar } from './env-var.ts'
+import { envNameOf } from '../../hub/env-var-entry.ts'
 
 const DEFAULT_CHANGES = 20
 
@@ -33,8 +30,6 @@ export interface EntryVersion extends Authorship {
   readonly state: 'current' | 'kept' | 'deleted' | 'destroyed'
   /** Set if this version was deleted or expired while it was the newest one. */
   readonly deletion?: VersionChange
-  /** Set if this version did not change the environment variable, but is the oldest that Vault keeps. */
-  readonly isOlder?: true
 }
 
 export interface VersionChange extends Writer {
@@ -47,7 +42,7 @@ export interface VersionChange extends Writer {
   readonly at: string
 }
 
-export interface HubChange extends Pick<EntrySummary, 'kind' | 'id' | 'project' | 'path'>, VersionChange {
+export interface HubChange extends Pick<EntrySummary, 'kind' | 'id' | 'project' | 'path' | 'envVar'>, VersionChange {
   readonly version: number
 }
 
@@ -80,27 +75,18 @@ interface StoredChange {
 /** Returns the versions of an entry, newest first. @throws {CommandError | VaultError} */
 export function entryHistory(hub: OpenHub, name: string, options: EntryOptions): Promise<EntryVersion[]> {
   return inSession(hub, options, 'look', async (session) => {
-    const found = await resolveName(session, name)
-    const named = found ?? (await relistEnvVar(session, new FileEdits(session), name))
-    if (named === undefined) throw await unknownEntryError(session, name)
-    const { entry, variable } = named
+    const entry = await findWhole(session, name, 'history')
     const { stored } = entry
-    const versions = variable === undefined ? (stored?.versions ?? []) : versionsOfField(stored, variable.field)
-    if (variable !== undefined && versions.length === 0) throw noValueError(session, variable)
     if (stored === undefined) throw entryMissingError(session, entry)
-    const names = variable && (await readNames(session, entry))
-    const isServed =
-      variable === undefined || names === 'hidden' || mayHaveField(names?.fields ?? new Map(), variable.field)
     const traces = changesOf(entry).map(({ trace }) => trace)
     const writerOf = await readWriters(session, traces)
-    return versions.toReversed().map((one, index) => {
+    return stored.versions.toReversed().map((one, index) => {
       const deletion = deletionOf(stored, one)
       return {
         version: one.version,
         ...authorshipOf(stored, one, writerOf),
-        state: index === 0 && found !== undefined && isServed && stateOf(one) === 'kept' ? 'current' : stateOf(one),
+        state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
         ...(deletion && { deletion: toVersionChange(deletion, writerOf) }),
-        ...(variable && !mayHaveSet(stored, one, variable.field) && { isOlder: true as const }),
       }
     })
   })
@@ -123,7 +109,8 @@ export async function hubHistory(hub: OpenHub, options: EntryOptions & HistoryFi
     const writerOf = await readWriters(session, traces)
     const changes = recent.map((change) => {
       const { kind, id, project: owner = null, path } = change.entry
-      return { kind, id, project: owner, path, version: change.version, ...toVersionChange(change, writerOf) }
+      const envVar = envNameOf(change.entry)
+      return { kind, id, ...(envVar && { envVar }), project: owner, path, version: change.version, ...toVersionChange(change, writerOf) }
     })
     return { changes, total: all.length, unreadable: unreadableOf(hub.hub, survey, project) }
   })

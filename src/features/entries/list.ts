@@ -12,7 +12,6 @@ import { inOwnProjects, notCoveredHint } from '../../core/entries/refusals.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { firstWrite } from '../../core/entries/writers.ts'
-import { withEnvVarSummaries } from './env-var-summary.ts'
 
 export interface ListFilter {
   /** Include only entries whose id contains this text, ignoring case. */
@@ -54,8 +53,7 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
     const writtenElsewhere = entries
       .filter(({ kind, stored }) => kind !== 'secret' && isLive(stored) && !isInSync(stored))
       .sort((a, b) => writtenAt(b) - writtenAt(a))
-    const listing = entries.filter(({ declared, stored }) => declared?.envVars !== undefined && isLive(stored))
-    const checked = [...new Set([...writtenElsewhere.slice(0, MAX_CHECKED), ...listing])]
+    const checked = writtenElsewhere.slice(0, MAX_CHECKED)
     const names = new Map(
       await mapBounded(checked, session.client.pace, async (entry) => {
         const read = await readNames(session, entry)
@@ -68,21 +66,13 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
       .sort((a, b) => (a.order < b.order ? -1 : 1))
       .map(({ entry }) => {
         const content = names.get(entry)
-        const summary = summaryOf(hub.hub, entry, content && lossOf(hub.hub, entry, content), isPrivate)
-        return withWantedEnvVars(withEnvVarSummaries(hub.hub, entry, summary, content?.fields), options)
+        return summaryOf(hub.hub, entry, content && lossOf(hub.hub, entry, content), isPrivate)
       })
-      .filter(({ problem, envVars = [] }) => options.problems !== true || problem !== null || envVars.length > 0)
+      .filter(({ problem }) => options.problems !== true || problem !== null)
   })
 }
 
 const contains = (name: string, text: string): boolean => name.toLowerCase().includes(text.toLowerCase())
-
-function withWantedEnvVars(summary: EntrySummary, { find = '', problems }: ListFilter): EntrySummary {
-  const envVars = summary.envVars?.filter(
-    ({ name, problem }) => [name, summary.id].some((one) => contains(one, find)) && (!problems || problem !== null),
-  )
-  return { ...summary, ...(envVars && { envVars }) }
-}
 
 function isWanted(
   entry: Entry,

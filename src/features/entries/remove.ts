@@ -4,7 +4,7 @@
  * `removed/` and contain no secrets.
  */
 import { existsSync, rmSync } from 'node:fs'
-import { findNamed, type NamedEnvVar } from '../../core/entries/env-vars.ts'
+import { findNamed, type ResolvedName } from '../../core/entries/env-vars.ts'
 import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { type DeclaredEntry, overridePath, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
@@ -31,11 +31,10 @@ import {
   requireChangeable,
 } from '../../core/entries/review.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
-import { restartNotes } from '../../core/entries/restart-notes.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
-import { removeEnvVar } from './env-var.ts'
+import { removePointer } from './env-var.ts'
 import { oldRowNotes } from './old-row.ts'
 import { prepareHandBack } from './to-database.ts'
 import { COMMENT_KINDS } from '../../hub/edit/entry-comment.ts'
@@ -43,6 +42,9 @@ import { entryCommentAt, setEntryComment } from '../../hub/edit/yaml-edit.ts'
 import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, savedDeclarationPath, saveDeclaration } from './saved-declarations.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
+import { isEnvVarEntry, isPointer } from '../../hub/env-var-entry.ts'
+import { served } from './serve-added.ts'
+import { valueAt } from '../../hub/value.ts'
 
 export interface RemoveOptions extends ChangeOptions {
   /** Hands a variable back to Airflow's database, in this environment only. */
@@ -51,12 +53,14 @@ export interface RemoveOptions extends ChangeOptions {
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function removeEntry(hub: OpenHub, name: string, options: RemoveOptions): Promise<EntryChanged> {
-  return inSession(hub, options, 'change', async (session) => {
-    const { entry, variable } = await findNamed(session, name)
-    if (variable === undefined) return removeIn(session, entry, options)
-    if (options.toDatabase === true) throw usageError("--to-database applies only to Airflow's variables")
-    return removeEnvVar(session, variable, options)
-  })
+  return inSession(hub, options, 'change', async (session) => removeNamed(session, await findNamed(session, name), options))
+}
+
+export async function removeNamed(session: Session, { entry, variable }: ResolvedName, options: RemoveOptions): Promise<EntryChanged> {
+  if (variable === undefined && !isEnvVarEntry(entry)) return removeIn(session, entry, options)
+  if (options.toDatabase === true) throw usageError("--to-database applies only to Airflow's variables")
+  const isOwn = variable === undefined || !isPointer(variable)
+  return served(session, await (isOwn ? removeIn(session, entry, options) : removePointer(session, { entry, variable }, options)))
 }
 
 export async function removeIn(session: Session, entry: Entry, options: RemoveOptions): Promise<EntryChanged> {
@@ -67,7 +71,7 @@ export async function removeIn(session: Session, entry: Entry, options: RemoveOp
     await (await import('../../core/rotation/journal.ts')).Journal.requireFinished(session, entry)
   const users = [
     ...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`)),
-    ...(declared?.envVars ?? []).map(({ name }) => `${name} under env_vars`),
+    ...(declared?.envVars ?? []).slice(isEnvVarEntry(entry) ? 1 : 0).map(({ name }) => `${name} under env_vars`),
   ]
   if (users.length > 0)
     throw new CommandError('entry-in-use', `${titleOf(entry)} is referenced by ${users.join(', ')}`, {
@@ -113,7 +117,7 @@ export async function removeIn(session: Session, entry: Entry, options: RemoveOp
       undo:
         stored === undefined || isExcluded || isRevokedVersion(stored.customMetadata, versionOf(entry))
           ? null
-          : commandLine(`restore ${nameOf(session, entry)} ${versionOf(entry)}`),
+          : commandLine(`restore ${nameOf(edits.result(), { kind: entry.kind, id: entry.id })} ${versionOf(entry)}`),
       save() {
         deleteSavedDeclaration(session, declared)
         for (const place of places) saveDeclaration(session, entry, place.before, place)
@@ -146,8 +150,8 @@ export function undelete(
   session: Session,
   found: Entry,
   options: ChangeOptions,
-  { edits, variable }: { readonly edits: FileEdits; readonly variable: NamedEnvVar | undefined },
 ): Promise<EntryChanged> {
+  const edits = new FileEdits(session)
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
   const declared = declarationIn(edits.result(), found)
   const entry = { ...found, copies: declared?.copies ?? found.copies }
@@ -159,11 +163,7 @@ export function undelete(
       edits,
       fields: [],
       notes,
-      ...(variable && {
-        envVar: variable.name,
-        afterwards: restartNotes(session, declared, [variable.field], 'added'),
-      }),
-      undo: commandLine(`remove ${variable?.name ?? nameOf(session, entry)}`),
+      undo: commandLine(`remove ${nameOf(edits.result(), entry)}`),
       save: writeSteps(session, entry, { kind: 'undelete' }).save,
       finish: () => [
         ...copySteps(session, entry, { kind: 'undelete' }),
@@ -199,7 +199,8 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
         : here.reduce((grown, { keys }) => copyDeclaration(before, grown, keys), text),
     )
   }
-  if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
+  // Only its line makes a variable reach a program.
+  if (kept.length > 0 || !(needsDeclaration(hub, entry) || isEnvVarEntry(entry))) return []
   declareExternal(session, edits, { ...entry, project })
   return ["this machine has no backup of the entry's declaration, so the entry will be declared with `external: true`"]
 }
@@ -227,8 +228,16 @@ function savedDeclarationsOf(
 ): (DeclarationFile & { readonly before: string })[] {
   return possiblePlaces(open, entry, !existsSync(savedDeclarationPath(open, entry))).flatMap((place) => {
     const before = readSavedDeclaration(open, entry, place)
-    return writtenAt(before, place.keys) === undefined ? [] : { ...place, before }
+    const keys = renamedKeys(before, place.keys, entry) ?? place.keys
+    return writtenAt(before, keys) === undefined ? [] : { ...place, keys, before }
   })
+}
+
+/** The line of a renamed environment variable has its name in Vault only as `vault_name`. */
+function renamedKeys(text: string, keys: readonly string[], entry: Entry): string[] | undefined {
+  const lines = isEnvVarEntry(entry) ? writtenAt(text, keys.slice(0, -1)) : undefined
+  const [key] = Object.entries(lines ?? {}).find(([, line]) => valueAt(line, ['vault_name']) === keys.at(-1)) ?? []
+  return key === undefined ? undefined : [...keys.slice(0, -1), key]
 }
 
 function deleteSavedDeclaration(open: OpenHub, declared: DeclaredEntry | undefined): void {

@@ -1,6 +1,6 @@
 /** Restores an older version of an entry as a new version, and updates the files that define its fields. */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { type ResolvedName, resolveName } from '../../core/entries/env-vars.ts'
+import { findWhole } from '../../core/entries/env-vars.ts'
 import { readSecret } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -11,9 +11,8 @@ import { fieldsOf } from '../../hub/index.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { entryMissingError, inSession, nameOf, type Session, unknownEntryError } from '../../core/entries/find.ts'
+import { entryMissingError, inSession, nameOf, type Session } from '../../core/entries/find.ts'
 import type { LoginCheck } from '../rotate/index.ts'
-import { relistEnvVar } from './env-var.ts'
 import { hasSavedDeclaration, undelete } from './remove.ts'
 import {
   afterSaving,
@@ -28,8 +27,8 @@ import { withStore } from '../../core/entries/write.ts'
 import { undelete as undeleteStored } from '../../core/store/index.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { served } from './serve-added.ts'
-import { envVarName } from '../../hub/pages.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 export interface EntryRestored extends EntryChanged {
   /**
@@ -47,12 +46,9 @@ export function restoreEntry(
   options: ChangeOptions,
 ): Promise<EntryRestored> {
   return inSession(hub, options, 'change', async (session) => {
-    const edits = new FileEdits(session)
-    const named = (await resolveName(session, name)) ?? (await relistEnvVar(session, edits, name))
-    if (named === undefined) throw await unknownEntryError(session, name)
-    const { entry, variable } = named
-    const saved = await restoreVersion(session, { ...named, edits }, version, options)
-    const restored = variable !== undefined && edits.changesDeclarations ? await served(session, saved) : saved
+    const entry = await findWhole(session, name, `restore ${version}`)
+    const saved = await restoreVersion(session, entry, version, options)
+    const restored = isEnvVarEntry(entry) && entry.declared === undefined ? await served(session, saved) : saved
     if (entry.declared?.rotate === undefined) return restored
     return afterSaving(restored, () => withTestedLogin(session, entry, restored))
   })
@@ -73,7 +69,7 @@ async function withTestedLogin(session: Session, entry: Entry, restored: EntryCh
 
 async function restoreVersion(
   session: Session,
-  { entry, variable, edits }: ResolvedName & { readonly edits: FileEdits },
+  entry: Entry,
   version: number,
   options: ChangeOptions,
 ): Promise<EntryChanged> {
@@ -84,7 +80,7 @@ async function restoreVersion(
   // An apply that renames an entry leaves a deleted copy at its former ID.
   requireOriginal(entry, entry.stored?.customMetadata ?? {})
   const isDeleted = stateOf(wanted) === 'deleted'
-  if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options, { edits, variable })
+  if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options)
   const content = await readContent(session, entry)
   if (content === undefined && entry.declared === undefined && needsDeclaration(hub, entry))
     throw entryMissingError(session, entry)
@@ -98,16 +94,6 @@ async function restoreVersion(
   const old = await unlessDenied(() => readSecret(client, mount, entry.path, { version, exactNumbers: true, signal }))
   if (old === 'hidden') throw await denied(session, entry, 'read')
   if (old.kind !== 'found') throw noVersion(session, entry, version)
-  if (variable !== undefined) {
-    const value = fieldsOf(entry, old.data).get(variable.field)
-    if (value === undefined)
-      throw new CommandError('entry-version', `${variable.name} had no value in version ${version}`, {
-        hint: `run ${plenum(`history ${envVarName(hub, variable)}`)} to list its versions`,
-      })
-    const listing = { action: 'restore', edits, notes: [] } as const
-    const change = { entry, content, variable, listing, changes: new Map([[variable.field, value]]) }
-    return changeFields(session, change, { ...options, allowInvalid: true })
-  }
   const changes = differences(content?.fields ?? new Map(), fieldsOf(entry, old.data))
   return changeFields(session, { entry, content, changes, restored: old.data }, options)
 }

@@ -15,9 +15,11 @@ import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
 import { entriesWithId } from '../../hub/pages.ts'
-import { addEnvVarIn, removeEnvVar, requireOwnValue } from './env-var.ts'
+import { addEnvVarIn, requireOwnValue } from './env-var.ts'
 import { fieldOfLabel, noField } from './show.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { isEnvVarEntry, storedEnvName } from '../../hub/env-var-entry.ts'
+import { removeNamed } from './remove.ts'
 
 export interface FieldValue {
   /** The project of an environment variable. */
@@ -48,7 +50,7 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
   return inSession(hub, options, purpose, async (session) => {
     const given = project === undefined ? name : `${ENV_PREFIX}${project}/${splitEnvVarName(name).name}`
     const named = await resolveName(session, given)
-    const isEnvVar = named === undefined ? isEnvVarLike(name) : named.variable !== undefined
+    const isEnvVar = named === undefined ? isEnvVarLike(name) : named.variable !== undefined || isEnvVarEntry(named.entry)
     if ((isEnvVar && options.field !== undefined) || (named === undefined && name.includes('=')))
       throw usageError(
         'a value cannot be passed as an argument, where the shell history and other users would see it',
@@ -57,7 +59,10 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     if (named === undefined && isEnvVar && value !== null) return addEnvVarIn(session, { name: given, value }, options)
     if (named === undefined) throw await unknownEntryError(session, given)
     const { entry, variable } = named
-    if (variable !== undefined && value === null) return removeEnvVar(session, variable, options)
+    if (isEnvVar && value === null) return removeNamed(session, named, options)
+    // Vault has the variable from another checkout, or from before it was removed.
+    if (isEnvVar && variable === undefined && value !== null)
+      return addEnvVarIn(session, { name: `${entry.project}/${storedEnvName(entry)}`, value }, options)
     if (variable !== undefined) requireOwnValue(session, variable)
     if (variable !== undefined && value !== null && !isLive(entry.stored) && variable.entry.external)
       return addEnvVarIn(session, { name: given, value }, options)

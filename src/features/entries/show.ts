@@ -15,13 +15,10 @@ import { type EntrySummary, sourceOf, summaryOf } from '../../core/entries/summa
 import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
-import { withEnvVarSummaries } from './env-var-summary.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export interface ShownEntry extends EntrySummary {
-  /** Set if the name was an environment variable's. `fields` and `envVars` are then limited to it. */
-  readonly envVar?: string
-  /** The entry's fields. `value` is null if it is masked. */
+  /** The entry's fields, or only that of the environment variable that was named. `value` is null if it is masked. */
   readonly fields: readonly { readonly name: string; readonly value: string | null; readonly source: string }[]
 }
 
@@ -48,8 +45,7 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
       )
     const writerOf = await readWriters(session, [traceOfNewest(entry.stored)])
     const isPrivate = !entry.declared && (await isPrivateStore(session))
-    const own = summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), isPrivate, writerOf)
-    const summary = withEnvVarSummaries(hub.hub, entry, own, content.fields)
+    const summary = summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), isPrivate, writerOf)
     if (variable === undefined) return { ...summary, fields }
     const envVars = summary.envVars?.filter((one) => one.name === variable.name) ?? []
     return { ...summary, envVar: variable.name, envVars, fields: fields.filter((one) => one.name === variable.field) }
@@ -59,7 +55,8 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
 async function readNamed(session: Session, name: string): Promise<ResolvedName & { readonly content: Content }> {
   const { entry, variable } = await findNamed(session, name, 'or-copy')
   const content = await readContent(session, entry)
-  if (variable !== undefined && !mayHaveField(content?.fields ?? new Map(), variable.field))
+  const isDeleted = content === undefined && entry.stored !== undefined
+  if (variable !== undefined && !isDeleted && !mayHaveField(content?.fields ?? new Map(), variable.field))
     throw noValueError(session, variable)
   if (content === undefined) throw entryMissingError(session, entry)
   return { entry, variable, content }

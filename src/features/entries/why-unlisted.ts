@@ -7,6 +7,7 @@ import { ENV_PREFIX, listEnvVars } from '../../hub/env-var-name.ts'
 import { ENV_NAME } from '../../hub/schema/schema.ts'
 import type { Verdict } from './why-trace.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { storedEnvName } from '../../hub/env-var-entry.ts'
 
 /** Returns undefined if nothing suggests that the name is an environment variable. */
 export function explainUnlisted(open: OpenHub, given: string): (Verdict & { id: string }) | undefined {
@@ -17,7 +18,7 @@ export function explainUnlisted(open: OpenHub, given: string): (Verdict & { id: 
     const reason = `it stayed in ${shown(file)}, so a program gets it only if it loads that file, as Compose can. Plenum did not check that`
     return { id, outcome: 'unknown', reason, hint: howToMove(open, id, file) }
   }
-  const renamed = listEnvVars(open.hub.entries).find(({ field, entry }) => entry.kind === 'secret' && field === id)
+  const renamed = listEnvVars(open.hub.entries).find(({ field, entry }) => entry.kind === 'secret' && (storedEnvName(entry) ?? field) === id)
   if (renamed === undefined && id === given) return undefined
   const hint = renamed ? `its value is now called ${renamed.name}` : `run ${plenum(`set ${given}`)}`
   return { id, outcome: 'unknown', reason: 'plenum.yaml does not list it under env_vars', hint }

@@ -4,7 +4,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { isLive } from '../../core/entries/entry.ts'
 import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
-import { entryNamed, type Session } from '../../core/entries/find.ts'
+import { type Session, entryWithId } from '../../core/entries/find.ts'
 import { findEnvVars, listEnvVars } from '../../hub/env-var-name.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 import { setHint } from '../../hub/external.ts'
@@ -26,7 +26,7 @@ export async function selectEnvVars(
   const [variables, otherIds]: [NamedEnvVar[], string[]] = [[], []]
   for (const id of new Set(ids)) {
     const found = findEnvVars(own, id)
-    if (found.length === 0 || isLive((await entryNamed(session, id, 'or-copy'))?.stored)) otherIds.push(id)
+    if (found.length === 0 || isLive((await entryWithId(session, id, 'or-copy'))?.stored)) otherIds.push(id)
     else variables.push(...found)
   }
   return { variables, otherIds }

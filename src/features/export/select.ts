@@ -10,17 +10,10 @@ import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { findEntry, parseName, type Session } from '../../core/entries/find.ts'
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import { isEnvSecret } from '../../hub/env-secret.ts'
-import {
-  type DeclaredEntry,
-  type Hub,
-  objectFolder,
-  type ObjectKind,
-  projectNamed,
-  vaultNameOf,
-} from '../../hub/index.ts'
+import { type Hub, objectFolder, type ObjectKind, projectNamed, vaultNameOf } from '../../hub/index.ts'
 import { entriesSharedWith } from '../../core/entries/team-copies.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 export interface Scope {
   readonly kinds: readonly ObjectKind[]
@@ -75,15 +68,14 @@ export async function selectEntries(
     project !== undefined &&
     team === undefined &&
     [...hidden.values()].some((one) => one.kind === kind && one.project === undefined)
-  const isExported = (secret: DeclaredEntry): boolean =>
-    isEnvSecret(secret) && variables.filter(({ entry }) => entry === secret).length === secret.envVars?.length
+  const exported = new Set(variables.flatMap(({ entry }) => (isEnvVarEntry(entry) ? entry.id : [])))
   return {
     entries: inAirflowFolders(session, wanted),
     unseenFolders: kinds.flatMap((kind) => {
       const folder = objectFolder(hub.vault, kind, team)
       return survey.isListed(folder) && !mayBeOwn(kind) ? [] : folder
     }),
-    serviceSecrets: own.filter(({ kind, declared }) => kind === 'secret' && !(declared && isExported(declared))).length,
+    serviceSecrets: own.filter(({ kind, id }) => kind === 'secret' && !exported.has(id)).length,
   }
 }
 

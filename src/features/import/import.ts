@@ -16,7 +16,7 @@ import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
 import { type Approve, warnOfNewExpiry } from '../../core/reconcile/plan-and-apply.ts'
 import { type OpenHub, readHubFile, shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
-import { publishAfter } from '../../core/reconcile/publish.ts'
+import { publishAfter, publishAddedNames } from '../../core/reconcile/publish.ts'
 import { leftAloneOf } from '../../core/reconcile/up-report.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { type ImportPlan, planImport, type PlanImportOptions, verifyImport } from './plan-and-verify.ts'
@@ -95,8 +95,11 @@ export async function importEntries(
       if (arrived.length === 0) return { applied, leftAlone, proof: [] }
       // The catalog is built from the declarations in `hub`, so publish it only if all of them were saved to
       // plenum.yaml.
-      if (arrived.length === entries.length && options.out === undefined)
-        await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target, environment: hub.environment })
+      if (arrived.length === entries.length && options.out === undefined) {
+        const publishing = { ...planning, target: hub.target, environment: hub.environment }
+        await publishAfter(hub.hub, plan, applied, publishing)
+        await publishAddedNames(hub.hub, opened.hub.current?.hub, publishing)
+      }
       await warnOfNewExpiry(hub, applied, planning)
       requireRoles(hub, plan)
       keepOnDemand(hub)

@@ -1,7 +1,7 @@
-/** For `--names env`: lists the imported variables under `env_vars`, so that programs get them, and marks the settings. */
+/** For `--names env`: marks the imported variables that are settings under `env_vars`. */
 import { groupBy } from '../../base/collections/groups.ts'
 import { usageError } from '../../base/findings/failure.ts'
-import { type Json, visible } from '../../base/sensitive/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
 import { notEditable } from '../../core/entries/file-edits.ts'
 import { readHubFile } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
@@ -17,8 +17,8 @@ export interface ImportedEnvVar {
   readonly name: string
   readonly entry: ImportedEntry
   readonly isSetting: boolean
-  /** What changes in plenum.yaml, if anything. */
-  readonly edit: 'list' | 'mark' | undefined
+  /** Whether its mark in plenum.yaml changes. */
+  readonly isEdited: boolean
 }
 
 /**
@@ -34,18 +34,19 @@ export function importedEnvVars(
     secret.some((one) => matchesText(one, name)) ? false : setting.some((one) => matchesText(one, name)) || undefined
   const declared = new Map(current?.hub.entries.map((one) => [`${one.kind}:${one.id}`, one]))
   const all = entries
-    .filter(({ kind, addsFields }) => kind === 'secret' && addsFields)
+    .filter(({ kind }) => kind === 'secret')
     .flatMap((entry): ImportedEnvVar[] => {
-      const guess = (name: string): boolean =>
-        looksLikeSetting(name, textOf(entry.data.map((fields) => fields[name] ?? '')))
-      const listed = (declared.get(`secret:${entry.id}`)?.envVars ?? [])
+      const { envVar: added } = entry
+      if (added !== undefined) {
+        const isSetting = chosen(added) ?? looksLikeSetting(added, textOf(entry.data.map(({ value = '' }) => value)))
+        return [{ name: added, entry, isSetting, isEdited: isSetting }]
+      }
+      return (declared.get(`secret:${entry.id}`)?.envVars ?? [])
         .filter(({ field }) => Object.hasOwn(entry.data.reveal(), field))
         .map(({ name, isSetting: was = false }) => {
           const isSetting = chosen(name) ?? was
-          return { name, entry, isSetting, edit: isSetting === was ? undefined : ('mark' as const) }
+          return { name, entry, isSetting, isEdited: isSetting !== was }
         })
-      const added = (entry.newEnvVars ?? []).map((name) => ({ name, isSetting: chosen(name) ?? guess(name) }))
-      return [...listed, ...added.map((one) => ({ ...one, entry, edit: 'list' as const }))]
     })
   const unused = [...secret, ...setting].find((one) => !all.some(({ name }) => matchesText(one, name)))
   if (unused !== undefined)
@@ -62,13 +63,13 @@ export function listingEnvVars(into: ImportHub, variables: readonly ImportedEnvV
     declaring(additions, ...rest) {
       const declared = into.declaring(additions, ...rest)
       const changed = new Map(declared.changed.map((one) => [one.file, one]))
-      const due = variables.filter(({ entry, edit }) => edit !== undefined && additions.includes(entry))
+      const due = variables.filter(({ entry, isEdited }) => isEdited && additions.includes(entry))
       if (due.length === 0) return declared
       for (const [project, own] of groupBy(due, ({ entry }) => entry.project)) {
         const { file, keys } = envVarPath(declared.hub.hub, project, '')
         const old = changed.get(file) ?? { file, before: readHubFile(file), text: readHubFile(file) }
         try {
-          changed.set(file, { ...old, text: setValues(old.text, keys.slice(0, -1), own.map(editOf)) })
+          changed.set(file, { ...old, text: setValues(old.text, keys.slice(0, -1), own.map(({ name, isSetting }) => [[name, 'setting'], isSetting])) })
         } catch (error) {
           throw error instanceof NotEditable ? notEditable(file, error.message) : error
         }
@@ -78,9 +79,4 @@ export function listingEnvVars(into: ImportHub, variables: readonly ImportedEnvV
       return { ...declared, text, changed: [...changed.values()], hub: declared.reopen(text, texts) }
     },
   }
-}
-
-function editOf({ name, entry, isSetting, edit }: ImportedEnvVar): [string[], Json] {
-  if (edit === 'mark') return [[name, 'setting'], isSetting]
-  return [[name], { secret: entry.id.slice(entry.project.length + 1), ...(isSetting && { setting: true }) }]
 }

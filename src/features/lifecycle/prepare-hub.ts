@@ -119,6 +119,8 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
       if (signal.aborted) throw interrupted(apply)
       await publishAfter(hub.hub, plan, apply, {
         client,
+        endpoint,
+        environment: hub.environment,
         target: hub.target,
         observer,
         signal,

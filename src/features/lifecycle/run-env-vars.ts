@@ -50,12 +50,13 @@ export async function withEnvVars(
     else warn(observer, `${name} is not set, because ${reader} may not read ${path}`, `run ${plenum('verify')}`)
     return []
   })
-  const delivered = listed.filter(({ name }) => fields.some((one) => one.listed.name === name))
-  writeClientFiles(envVarsFiles(folder, delivered))
-  const unset = new Set(listed.flatMap((one) => (delivered.includes(one) ? [] : one.name)))
+  const found = new Set(fields.map((one) => one.listed.name))
+  const delivered = listed.filter(({ name }) => found.has(name))
+  writeClientFiles(envVarsFiles(folder, { variables: delivered }))
+  const unset = new Set(listed.flatMap(({ name }) => (found.has(name) ? [] : name)))
   const inherited = {
     ...Object.fromEntries(Object.entries(env).filter(([name]) => !unset.has(name))),
-    [DELIVERED_VARIABLE]: deliveredMark(delivered),
+    [DELIVERED_VARIABLE]: deliveredMark({ variables: delivered }),
   }
   const prepared = prepareProgramEnv(fields, inherited, { filesIn: findMemoryDisk(env) ?? folder, existing: 'replace' })
   for (const { name, path } of listed)

@@ -7,7 +7,6 @@ import { type Changes, differences, type Values } from '../../core/entries/conte
 import { type Entry, isInSync, isLive, type Kind, notMovedHint, notMoved, versionOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
-import { isEnvSecret } from '../../hub/env-secret.ts'
 import { COMMAND_SOURCE, SOURCE } from '../../hub/formats/marks.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { hasRevoked, type RevertedField, revertsText, samplesText } from '../../core/plan/index.ts'
@@ -17,17 +16,18 @@ import { dueVersions, type Version } from './versions-to-copy.ts'
 import { promotedMarks } from './marks.ts'
 import { type PromotionRecord, recordAfterRenames, recordIn, recordMark } from './record.ts'
 import { isFromVault, type ReusedField, reusedFields, targetValues, withTargetValues } from './target-values.ts'
-import { shape, type Shaped, withListedVariables } from './shape.ts'
+import { shape, type Shaped } from './shape.ts'
 import { addressOfEntry, newestData, pathIn, type Side } from './side.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/formats/metadata-limits.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { envNameOf } from '../../hub/env-var-entry.ts'
 
 /** One line of the promotion plan. Contains no values. */
 export interface PromotionStep {
   readonly kind: Kind
   readonly id: string
-  /** Set if the step concerns only these environment variables of the entry. */
-  readonly envVars?: readonly string[]
+  /** The name of the environment variable that the entry is. */
+  readonly envVar?: string
   /**
    * `mark`: only the entry's metadata and shared copies need updating.
    * `conflict`: someone set the value directly in the target.
@@ -174,9 +174,11 @@ function isUnfinished(target: Entry, from: string): boolean {
 
 export function idle(target: Entry, action: PromotionStep['action'], reason: string | null): PlannedEntry {
   const { kind, id } = target
+  const envVar = envNameOf(target)
   const step = {
     kind,
     id,
+    ...(envVar && { envVar }),
     action,
     reason,
     follows: versionOf(target),
@@ -327,8 +329,6 @@ async function shapeFor(
   present: SecretData | undefined,
   { from, to, planned }: PromotionContext,
 ): Promise<Shaped> {
-  if (declared !== undefined && isEnvSecret(declared))
-    return { versions: withListedVariables(versions, declared, present), own: [] }
   if (declared?.external !== false) return { versions, own: [] }
   const coming = (other: string) => planned.get(other)?.due.at(-1)?.data
   return shape(versions, {

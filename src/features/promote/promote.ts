@@ -18,9 +18,9 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { warnOfWrittenExpiry } from '../../core/reconcile/expiry.ts'
 import { RevokedValues } from '../../core/replaced/index.ts'
 import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
-import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
+import { pointerError } from '../../core/entries/env-vars.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
-import { parseName } from '../../core/entries/find.ts'
+import { parseName, envVarNamed } from '../../core/entries/find.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
@@ -29,16 +29,17 @@ import { kvState } from '../../vault/kv2-mount.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireAllowedReferences } from '../../core/reconcile/new-references.ts'
 import { withLease } from '../../core/lease/lease.ts'
-import { publishHub } from '../../core/reconcile/publish.ts'
+import { publishHub, publishNames } from '../../core/reconcile/publish.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { copyEntry } from './copy-entry.ts'
-import { copyEnvVars, namedVariable, planEnvVars } from './env-vars.ts'
 import { warnOfPeopleLeftBehind } from './left-behind.ts'
 import { pendingRenames } from './pending-renames.ts'
 import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
 import { askTargetValues, type TargetPrompts } from './reused-values.ts'
 import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { requireSplit } from '../../core/reconcile/unsplit.ts'
+import { isEnvVarEntry, isPointer } from '../../hub/env-var-entry.ts'
 
 export interface PromoteOptions extends SideOptions {
   /** The entries and environment variables to promote, each as an id or as `variable:id`. Defaults to all entries. */
@@ -112,11 +113,8 @@ function withoutOverrideMarks(side: Side): Side {
 
 async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
   const { project, ids = [], dryRun = false, exact = false, approve, prompts } = options
-  const named = ids.map((id) => namedVariable(to, from, id, project))
-  const entryIds = ids.filter((_, index) => named[index] === undefined)
-  const isOnlyVariables = ids.length > 0 && entryIds.length === 0
-  const entries = isOnlyVariables ? [] : await selectEntries(from, to, { ...options, ids: entryIds })
-  const variables = named.flatMap((one) => (one && !entries.some(({ path }) => path === one.entry.path) ? one : []))
+  for (const side of [from, to]) await requireSplit(side, project)
+  const entries = await selectEntries(from, to, { ...options, ids: ids.map((id) => idToPromote(from, to, id, project)) })
   await requireAllowedReferences(
     to,
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
@@ -124,7 +122,7 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   const settings = await planSetUp(to)
   const shares = exact || options.shareSecrets === true || isDevelopment(to.environment)
   const planWith = (choices: Pick<PromotionContext, 'shares' | 'answers'>): Promise<PlannedEntry[]> =>
-    planEntries({ entries, variables }, from, to, options, choices)
+    planEntries(entries, from, to, options, choices)
   const asks = prompts !== undefined && !dryRun && !exact
   // The questions are about what the target would get if nothing were held back.
   let planned = await planWith({ shares: shares || asks, answers: new Map() })
@@ -167,12 +165,23 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
     // interrupted run could leave them unpublished: a retry would find nothing to copy and return early.
     if (ids.length === 0) await publishHub(to.hub, { ...to, project })
     const result = await copyAll(work, from.environment, to)
+    const paths = new Set(work.flatMap(({ target }) => (isEnvVarEntry(target) ? target.path : [])))
+    if (paths.size > 0) await publishNames(to.hub, { project: leased, isPending: true, scope: ({ path }) => paths.has(path) }, to)
     if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
     return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
   })
 }
 
 /** Returns the entries to promote, each with its path in the target. */
+/** An entry's ID comes first, unless the name starts with `env:`. @throws {CommandError} */
+function idToPromote(from: Side, to: Side, name: string, project: string | undefined): string {
+  if ([to, from].some(({ entries }) => [...entries.values()].some(({ id }) => id === name))) return name
+  const variable = envVarNamed({ entries: to.hub.entries.filter((one) => one.project === (project ?? one.project)) }, name)
+  if (variable === undefined) return name
+  if (isPointer(variable)) throw pointerError(to, variable, 'promote')
+  return `secret:${variable.entry.id}`
+}
+
 async function selectEntries(
   from: Side,
   to: Side,
@@ -242,7 +251,7 @@ async function setUp(to: Side, approved: readonly Change[]): Promise<void> {
  * Plans all entries in dependency order: an entry that references another entry's value is planned after that entry.
  */
 async function planEntries(
-  { entries, variables }: { readonly entries: readonly Entry[]; readonly variables: readonly NamedEnvVar[] },
+  entries: readonly Entry[],
   from: Side,
   to: Side,
   { ids = [], newest = false, overwrite = false }: PromoteOptions,
@@ -266,7 +275,7 @@ async function planEntries(
         onProgress(planned.size, entries.length)
       })
     }
-    return [...planned.values(), ...(await planEnvVars(variables, context))]
+    return [...planned.values()]
   })
 }
 
@@ -292,7 +301,7 @@ async function copyAll(
       if (isDown || to.signal.aborted) return
       const address = addressOfEntry(one.target)
       try {
-        await (one.step.envVars === undefined ? copyEntry(kv, one, from, to) : copyEnvVars(one, to))
+        await copyEntry(kv, one, from, to)
         verified.push(address)
       } catch (error) {
         if (!(error instanceof VaultError || error instanceof CommandError)) throw error

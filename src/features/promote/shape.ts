@@ -87,23 +87,6 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   return { versions: [...older, { version: newest?.version ?? 0, data }], own: [...own].sort() }
 }
 
-/**
- * A variable that plenum.yaml does not list is another branch's, and is not copied. The target keeps its value of any
- * variable that is not copied, such as one that was revoked in the source.
- */
-export function withListedVariables(
-  versions: readonly Version[],
-  { kind, envVars = [] }: DeclaredEntry,
-  present: SecretData | undefined,
-): Version[] {
-  const listed = new Set(envVars.map(({ field }) => field))
-  const kept = present ? flattenData(kind, present) : []
-  return versions.map(({ version, data }) => {
-    const copied = [...flattenData(kind, data)].filter(([field]) => listed.has(field))
-    return { version, data: assembleData(kind, new Map([...kept, ...copied])) }
-  })
-}
-
 /** Builds the entry's data from its declaration. `kept` supplies the values of `generate` and `prompt` fields. */
 function declaredData(kept: Values, { to, declared, coming }: Shaping): Promise<SecretData> {
   const places = entryFoldersOf(to.hub)

@@ -16,6 +16,7 @@ import {
   withEntryIds,
 } from '../uses/index.ts'
 import { boundComputed, boundMissing, boundUses, OF_ENV_VAR } from './bound-uses.ts'
+import { ownEnvVar } from '../../hub/env-var-entry.ts'
 
 export interface Usage {
   readonly of: (entry: Entry) => Pick<IndexedEntry, 'uses' | 'useTotals' | 'isNeeded' | 'envUses'>
@@ -68,11 +69,13 @@ export async function findUses(open: OpenHub, { entries, hidden }: Survey): Prom
       const one = exact.get(keyOf(entry))
       const possible = patterns.filter(({ kind, id }) => kind === entry.kind && mayMatchId(id, entry.id))
       const isOnlySource = (live.get(keyOf(entry)) ?? []).every(({ path }) => path === entry.path)
+      const own = entry.declared && ownEnvVar(entry.declared)
+      const places = placesOf(own && isForAirflow(own) ? { uses: ofEnvVars.get(own.name) ?? [] } : one)
       return {
-        ...boundUses(placesOf(one), possible.flatMap(placesOf)),
+        ...boundUses(places, possible.flatMap(placesOf)),
         isNeeded: (one?.state === 'missing' && isOnlySource) || undefined,
         envUses: entry.declared?.envVars
-          ?.filter(isForAirflow)
+          ?.filter((variable) => variable !== own && isForAirflow(variable))
           .map(({ name }) => ({ name, ...boundUses(placesOf({ uses: ofEnvVars.get(name) ?? [] }), [], OF_ENV_VAR) })),
       }
     },

@@ -2,8 +2,7 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
-import { envVarNamed } from '../../core/entries/env-vars.ts'
-import { inChangeSession, type Session } from '../../core/entries/find.ts'
+import { inChangeSession, type Session, envVarNamed } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { listOpenExposures } from '../../core/incidents/exposure.ts'
 import {

@@ -4,7 +4,6 @@
  * been revoked.
  */
 import { shellQuote } from '../../airflow/index.ts'
-import { setHint } from '../../hub/external.ts'
 import { accessOf, isConfined, isReader, shortRoleName, withoutDenials } from '../../hub/index.ts'
 import { storesLogin } from '../../core/runtime/stored-logins.ts'
 import { readUserPolicies, serverTime } from '../../vault/index.ts'
@@ -29,7 +28,6 @@ import { blocksIn, type DenyBlock, forgetBlocks, isSameBlock } from '../../core/
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { markBlocked } from '../../core/incidents/exposure.ts'
 import { withLease } from '../../core/lease/lease.ts'
-import { envVarsNamed } from '../../hub/pages.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
 /** An active revocation. Times are in Unix ms, by Vault's clock. */
@@ -122,12 +120,9 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     const found = (await revocationsOf(session, read)).filter(({ of }) => isCalled(session, of, name))
     requireUnambiguous(found.map(({ of }) => of))
     const [revocation] = found
-    const [variable] = envVarsNamed(session.hub, name)
     if (revocation === undefined)
       throw new CommandError('revocation-unknown', 'no revocation found with this name', {
-        hint: variable
-          ? `a revoked environment variable needs only a new value: ${setHint(session.hub, variable)}`
-          : `run ${plenum('revoke')} to list the active revocations`,
+        hint: `run ${plenum('revoke')} to list the active revocations`,
       })
     const { of } = revocation
     const withdraw = {

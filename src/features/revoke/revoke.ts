@@ -23,7 +23,6 @@ import { type RevocationStart, isInPlace, revocationScript } from './for-adminis
 import { confirmDenial } from './confirm.ts'
 import type { Doubt } from './denial.ts'
 import { deny, recordRevocation } from './deny.ts'
-import { revokeEnvVar } from './env-var.ts'
 import { hostCalled, hostsThatRenew, revokeHost } from './hosts.ts'
 import { blocksOf, readHubPolicies } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
@@ -99,7 +98,6 @@ export interface Revoked extends BlockResult, ReadsFound {
 
 const LEFT_TO_ADMINISTRATOR =
   'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
-const NO_LOGINS = { secretIds: 0, tokens: 0, batchTokensEndAt: undefined, notEnded: [], issued: [], remaining: [] }
 const NOT_FOR_A_HOST = { tokens: 0, notEnded: [], issued: [], readers: undefined, logGaps: [] }
 const WEEK_MS = 7 * 86_400_000
 /**
@@ -127,12 +125,6 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
       return revoked && { ...NOT_FOR_A_HOST, ...revoked, since }
     }
     const scope = await readScope(session, name, auditLogs)
-    if (scope.variable !== undefined) {
-      const { of } = scope
-      const revoked = await revokeEnvVar(session, scope.variable, { ...options, of, isDrill, since, auditLogs })
-      const outcome: Revoked['outcome'] = isDrill ? 'drill' : 'revoked'
-      return revoked && { outcome, of, ...NO_LOGINS, ...revoked, since }
-    }
     const isLeft = scope.needsAdministrator && !scope.denials.every((one) => isInPlace(scope, one))
     const changes = stepsOf(session, scope)
     const steps = [...(isLeft ? [LEFT_TO_ADMINISTRATOR] : []), ...changes]

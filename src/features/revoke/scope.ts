@@ -55,7 +55,7 @@ export interface PolicyDenial {
   readonly loses: 'everything' | readonly Entry[]
 }
 
-export interface Scope extends Pick<Subject, 'of' | 'variable'> {
+export interface Scope extends Pick<Subject, 'of'> {
   /** The hub's policies, as they were when the revocation was planned. */
   readonly policies: Policies
   /** Whether a Vault administrator must add the deny rules, because this token cannot write policies. */
@@ -85,7 +85,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   const policies = await readHubPolicies(session)
   const administrators = await readAdministrators(session)
   const external = await externalUsersCalled(session, name)
-  const { of, cut, owns, variable } = await findSubject(session, policies, administrators, external, name)
+  const { of, cut, owns } = await findSubject(session, policies, administrators, external, name)
   const all = loginsOf(session, policies, administrators, external.holders)
   const logins = all.filter(({ policy }) => cut.includes(policy))
   const admin = logins.find(({ kind }) => kind === 'administrator')
@@ -169,7 +169,6 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   await refuseOwnPolicy(session, denials)
   return {
     of,
-    variable,
     policies,
     needsAdministrator: await needsAdministrator(
       session,

@@ -16,10 +16,9 @@ import {
   vaultRoles,
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { type Entry, isLive } from '../../core/entries/entry.ts'
-import { envVarNamed, type NamedEnvVar } from '../../core/entries/env-vars.ts'
-import { ENV_PREFIX } from '../../hub/env-var-name.ts'
-import { entryNamed, type Session } from '../../core/entries/find.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import { pointerError } from '../../core/entries/env-vars.ts'
+import { entryNamed, type Session, entryWithId, envVarNamed } from '../../core/entries/find.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { type Administrator, asAdministrator, notChecked } from '../../core/people/administrators.ts'
@@ -30,6 +29,8 @@ import { jobPlatform } from '../../hub/access/job-account.ts'
 import { isTimerRole } from '../../hub/access/timers.ts'
 import type { Policies } from './policies.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { isPointer } from '../../hub/env-var-entry.ts'
+import { envVarsNamed } from '../../hub/pages.ts'
 
 /**
  * A role or user that can log in. A revocation is recorded in the policy named by `policy`. Every token of the role or
@@ -47,8 +48,6 @@ export interface Subject {
   readonly cut: readonly string[]
   /** Whether Airflow and the services lose access to this entry. */
   readonly owns: (entry: Entry) => boolean
-  /** Set if the name is an environment variable, which no policy can deny by itself. */
-  readonly variable?: NamedEnvVar | undefined
 }
 
 export type Administrators = readonly Administrator[] | 'hidden'
@@ -104,6 +103,7 @@ export function labelOf({ hub }: Session, login: Login): string {
  * role can also be given by its full name in Vault.
  */
 export function isCalled({ hub }: Session, of: string, name: string): boolean {
+  if (envVarsNamed(hub, name).some((one) => !isPointer(one) && of === `secret:${one.entry.id}`)) return true
   const bare = of.slice(of.indexOf(':') + 1)
   const names = of.startsWith('role:') ? [of, bare, `${namePrefix(hub)}${bare}`] : [of, bare]
   return names.includes(of.startsWith('person:') ? name.toLowerCase() : name)
@@ -141,12 +141,11 @@ export async function findSubject(
   const found = known.filter(({ of }) => isCalled(session, of, name))
   // If a name such as `project:trading` matches a project, role or person, do not search the entries. A team could
   // otherwise block its own revocation by creating an entry with that name, which would make the name ambiguous.
-  const entry = found.length > 0 && name.includes(':') ? undefined : await entryNamed(session, name)
   // Any team can list any name, so a variable never takes the place of something else.
-  const isTaken = found.length > 0 || entry?.declared !== undefined || isLive(entry?.stored)
-  const variable = isTaken ? undefined : envVarNamed(session.hub, name)
-  if (variable !== undefined)
-    return { of: `${ENV_PREFIX}${variable.entry.project}/${variable.name}`, cut: [], owns: () => false, variable }
+  const find = found.length === 0 ? entryNamed : name.includes(':') ? undefined : entryWithId
+  const entry = await find?.(session, name)
+  const pointer = found.length === 0 && entry === undefined ? envVarNamed(session.hub, name) : undefined
+  if (pointer !== undefined) throw pointerError(session, pointer, 'revoke')
   if (entry !== undefined)
     found.push({ of: `${entry.kind}:${entry.id}`, cut: [], owns: ({ path }) => path === entry.path })
   requireUnambiguous(found.map(({ of }) => of))

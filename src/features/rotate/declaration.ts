@@ -15,6 +15,7 @@ import type { Values } from '../../core/entries/content.ts'
 import { type DeclaredEntry, type RotationRule, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
 import { isKeptInVault, SNOWFLAKE_KEY } from '../../hub/rotation-methods.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { envNameOf } from '../../hub/env-var-entry.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id'> & { readonly declared?: DeclaredEntry | undefined }
 
@@ -53,6 +54,9 @@ export function suggestDeclaration(entry: Named, fields: Values): Suggestion {
   const rule = `rotate: { every: 90d, by: ${by}${field === undefined ? '' : `, field: ${field}`} }`
   const names = [...fields.keys()].filter((name) => kind !== 'connection' || !['conn_type', 'port'].includes(name))
   const decided = changing.filter((name) => declared === undefined || !isKeptInVault(declared, name))
+  const variable = envNameOf(entry)
+  if (variable !== undefined)
+    return { isWhole: false, lines: [...(decided.length > 0 ? [`prompt: ${variable}  # in place of its present source`] : []), rule] }
   const hasFields = declared?.external === false && !declared.fields.has(URI_FIELD)
   if (hasFields && (decided.length === 0 || kind !== 'variable'))
     return { isWhole: false, lines: [...prompts(decided.map(splitFieldPath)), rule] }

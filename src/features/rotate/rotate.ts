@@ -26,7 +26,7 @@ import { isTestedByHand, movesToKey, readSubject, type Subject, testAtProvider }
 import { BlockedError, ProviderError, RejectedError, UnchangedError } from './model/rotator.ts'
 import { rotatedFields } from './new-value.ts'
 import { warnOfPasswordReaders } from './password-readers.ts'
-import { entriesWithId } from '../../hub/pages.ts'
+import { entriesWithId, envVarsNamed } from '../../hub/pages.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
@@ -53,7 +53,10 @@ async function withPublishedState(
   work: () => Promise<Rotated>,
 ): Promise<Rotated> {
   const { kind, id } = parseName(name)
-  const named = entriesWithId(session.hub, id).filter((one) => one.kind === (kind ?? one.kind))
+  const named = [
+    ...entriesWithId(session.hub, id).filter((one) => one.kind === (kind ?? one.kind)),
+    ...envVarsNamed(session.hub, name).map(({ entry }) => entry),
+  ]
   let isReachable = true
   try {
     return await work()

@@ -16,7 +16,7 @@ import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
 import { type Changes, type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
-import { findNamed } from '../../core/entries/env-vars.ts'
+import { findWhole } from '../../core/entries/env-vars.ts'
 import { findEntry, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import { withStoredCopies } from '../../core/entries/stored-copies.ts'
 import { firstMarks, mark } from '../../core/entries/write.ts'
@@ -24,7 +24,6 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { findDatabaseRelay } from '../../core/workloads/database-relay.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
-import { envVarRotationError } from './env-var.ts'
 import { suggestDeclaration, whyNoRule } from './declaration.ts'
 import { type Written, type Change, type Credential } from '../../core/rotation/record.ts'
 import { type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
@@ -45,8 +44,7 @@ export interface Subject {
 
 /** @throws {CommandError | VaultError} */
 export async function readSubject(session: Session, name: string): Promise<Subject> {
-  const { entry, variable } = await findNamed(session, name)
-  if (variable !== undefined) throw envVarRotationError(session, variable)
+  const entry = await findWhole(session, name, 'rotate')
   const rule = await ruleOf(session, entry)
   const content = await readWhole(session, entry)
   const texts = textsOf(content)

@@ -30,15 +30,14 @@ function action<Request, Response>(
 const CONNECT_TIMEOUT_MS = 10_000
 
 const DECLARATIONS = z.strictObject({
-  change: z.enum(['add', 'remove', 'restore', 'list', 'unlist', 'relist']),
+  change: z.enum(['add', 'remove', 'restore']),
   entries: z
     .array(
       z.strictObject({
         kind: z.enum(['connection', 'variable', 'secret']),
         id: z.string(),
         project: z.string(),
-        fields: z.array(z.string()).optional(),
-        settings: z.array(z.string()).optional(),
+        isSetting: z.boolean().optional(),
       }),
     )
     .min(1)

@@ -8,6 +8,8 @@ import type { Migration } from './migration.ts'
 import { deleteRemovedKeys } from './removed-keys.ts'
 import { deleteSyncRole } from './sync-role.ts'
 import { upgradeVault } from './vault.ts'
+import { splitDeclarations } from './env-vars/declarations.ts'
+import { splitEntries } from './env-vars/entries.ts'
 
 export const MIGRATIONS: readonly Migration[] = [
   deleteRemovedKeys,
@@ -17,5 +19,7 @@ export const MIGRATIONS: readonly Migration[] = [
   upgradeBackend,
   listAlerts,
   deleteSyncRole,
+  splitEntries,
   upgradeVault,
+  splitDeclarations,
 ]

@@ -35,6 +35,7 @@ import { projectOf } from '../adopt/index.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { upgradeBackend } from './backend.ts'
 import type { UpgradeContext, UpgradeStep } from './migration.ts'
+import { publishLists } from '../../core/records/env-var-lists.ts'
 
 export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep | undefined> {
   const found = openHub(context.options, silent, 'unchecked')
@@ -104,7 +105,7 @@ async function planAccess(session: Session): Promise<Plan> {
   })
 }
 
-async function requireAdministratorsPart(open: OpenHub, { signal }: UpgradeContext): Promise<void> {
+export async function requireAdministratorsPart(open: OpenHub, { signal }: UpgradeContext): Promise<void> {
   const { changes } = await planAdminSetup(reopenHub(open, 'by-project'), { observer: silent, signal })
   if (changes.length > 0)
     throw new CommandError('administrator-needed', "Vault's administrator must first update the hub's policies", {
@@ -112,20 +113,27 @@ async function requireAdministratorsPart(open: OpenHub, { signal }: UpgradeConte
     })
 }
 
+/** Writes the policies, roles, catalogs and indexes. The caller has the lease. @throws {CommandError | VaultError} */
+export async function rewriteAccess(session: Session, given?: Plan): Promise<void> {
+  const plan = given ?? (await planAccess(session))
+  const [failed] = (await executePlan(session, plan, accessOnly(session))).notDone
+  session.signal.throwIfAborted()
+  if (failed !== undefined)
+    throw new CommandError('upgrade-unfinished', `cannot write ${failed.address}: ${failed.message}`, {
+      hint: failed.hint,
+    })
+  await recordEnvironment(session)
+  await publishHub(session.hub, session)
+  await publishIndexes(session)
+}
+
 function rewrite(session: Session, approved: Plan): Promise<void> {
   return withLease(session, {}, async () => {
     const plan = await planAccess(session)
     if (linesOf(plan).some((line) => !linesOf(approved).includes(line)))
       throw new CommandError('upgrade-unfinished', 'the policies in Vault changed after the plan was shown')
-    const [failed] = (await executePlan(session, plan, accessOnly(session))).notDone
-    session.signal.throwIfAborted()
-    if (failed !== undefined)
-      throw new CommandError('upgrade-unfinished', `cannot write ${failed.address}: ${failed.message}`, {
-        hint: failed.hint,
-      })
-    await recordEnvironment(session)
-    await publishHub(session.hub, session)
-    await publishIndexes(session)
+    await rewriteAccess(session, plan)
+    await publishLists(session, { scope: () => false, isPending: false })
     // A removed key is no longer among the maintenance service's pinned settings.
     const maintenance = declarationsDigest(session)
     await changePublished(session, async (stored) =>

@@ -12,12 +12,11 @@
  */
 import { outsideRefusal } from '../allow-list.ts'
 import { entriesOfProject } from '../entry-groups.ts'
-import { envVarsOf } from '../env-vars.ts'
 import { OBJECT_KINDS, objectFolder, optionKey, OWN_ROOT, ownFolder, projectFolder } from '../layout.ts'
 import type { Hub } from '../hub.ts'
 import type { PolicyRule } from './policy-text.ts'
-import type { RolePurpose } from './role.ts'
 import { isAdminSecret, servedSecrets } from '../rotation-admins.ts'
+import { ENV_FOLDERS, isEnvVarEntry } from '../env-var-entry.ts'
 
 export const AUTH_MOUNT = 'approle'
 export const ROLES: string = `auth/${AUTH_MOUNT}/role`
@@ -57,25 +56,17 @@ export function airflowRules(hub: Hub, teams: readonly (string | undefined)[]): 
 }
 
 export const OPTION_RULE = "Airflow's own option"
-export const ENV_VARS_RULE = 'listed under env_vars'
-
-/** Lets a role read the entries behind its `env_vars` that are outside its own folders. */
-export function envVarRules(hub: Hub, purpose: RolePurpose): PolicyRule[] {
-  const outside = envVarsOf(hub, purpose).filter(
-    ({ entry }) => (entry.kind === 'secret') !== (purpose.kind === 'project'),
-  )
-  return [...new Set(outside.map(({ path }) => path))].map((path) =>
-    mayRead(`${hub.vault.mount}/data/${path}`, ENV_VARS_RULE),
-  )
-}
 
 /** A project that holds a rotation's admin gets its other secrets by name, instead of the folder. */
 export function projectRules(hub: Hub, project: string): PolicyRule[] {
   const data = `${hub.vault.mount}/data`
   const why = "the project's own secrets"
-  if (entriesOfProject(hub.entries, project).some((one) => isAdminSecret(hub, one)))
-    return servedSecrets(hub, project).map(({ path }) => mayRead(`${data}/${path}`, why))
-  return [{ path: { below: `${data}/${projectFolder(hub, project)}` }, capabilities: ['read'], why }]
+  const all = (folder: string): PolicyRule => ({ path: { below: `${data}/${folder}` }, capabilities: ['read'], why })
+  if (!entriesOfProject(hub.entries, project).some((one) => isAdminSecret(hub, one))) return [all(projectFolder(hub, project))]
+  return [
+    ...servedSecrets(hub, project).flatMap((one) => (isEnvVarEntry(one) ? [] : mayRead(`${data}/${one.path}`, why))),
+    ...ENV_FOLDERS.map((folder) => all(`${projectFolder(hub, project)}/${folder}`)),
+  ]
 }
 
 /**

@@ -22,7 +22,6 @@ import {
   AUTH_MOUNT,
   airflowRules,
   ciRules,
-  envVarRules,
   mayRead,
   namePrefix,
   LOCKOUT_RULES,
@@ -59,6 +58,7 @@ import type { RolePurpose, HubRole, VaultRole } from './role.ts'
 import { MACHINE_LOGIN_RULES } from '../local-vault.ts'
 import { writerRules } from './writer-policy.ts'
 import { isVaultRole } from './external-login.ts'
+import { envVarRules } from './env-var-rules.ts'
 
 export interface HubAccess {
   readonly authMount: 'approle'

@@ -10,6 +10,7 @@ import { OPTIONAL_RULE } from './index-rules.ts'
 import { ROLES } from './access-policies.ts'
 import { ownFolder, projectFolder, vaultNameOf } from '../layout.ts'
 import type { PolicyRule } from './policy-text.ts'
+import { envVarListsFolder, listPlaces } from './env-var-rules.ts'
 
 export function environmentPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/environment`
@@ -104,7 +105,7 @@ export function writerRecordRules(hub: Hub, project?: string): PolicyRule[] {
 }
 
 /** Returns the rules for any login that can run `plenum apply`, which includes the `edit` role. */
-export function applierRecordRules(hub: Hub, project?: string): PolicyRule[] {
+export function applierRecordRules(hub: Hub, project?: string, listing: PolicyRule['capabilities'] = ['read']): PolicyRule[] {
   const why = 'the newest applied commit'
   const whole = { exact: dataAt(hub, appliedCommitsPath(hub)) }
   // The exact path is repeated, because a user's project role would otherwise override the wildcard.
@@ -119,7 +120,18 @@ export function applierRecordRules(hub: Hub, project?: string): PolicyRule[] {
           optional(whole, ['read'], why),
           optional({ exact: dataAt(hub, appliedCommitsPath(hub, vaultNameOf(hub, project))) }, WRITE, why),
         ]
-  return [...writerRecordRules(hub, project), ...more]
+  return [...writerRecordRules(hub, project), ...more, ...listRules(hub, project, listing)]
+}
+
+function listRules(hub: Hub, project: string | undefined, capabilities: PolicyRule['capabilities']): PolicyRule[] {
+  const { own, others } = listPlaces(hub, project)
+  const why = 'the names under env_vars'
+  const folder = { below: `${hub.vault.mount}/metadata/${envVarListsFolder(hub)}` }
+  return [
+    ...own.map((path) => optional(path, capabilities, why)),
+    ...others.map((path) => optional(path, ['read'], why)),
+    ...(project === undefined ? [optional(folder, ['list'], why)] : []),
+  ]
 }
 
 /** Returns the rules for the pipeline that applies one project, or the whole hub. */
@@ -132,5 +144,5 @@ export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
   const once = optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once')
   // An exact path takes precedence over the rule that lets the pipeline write the catalogs.
   const heartbeat = optional({ exact: dataAt(hub, heartbeatPath(hub.name)) }, ['read'], 'only the service writes this')
-  return [...undeletes, ...applierRecordRules(hub, project), ...(project === undefined ? [once, heartbeat] : [])]
+  return [...undeletes, ...applierRecordRules(hub, project, WRITE), ...(project === undefined ? [once, heartbeat] : [])]
 }

@@ -6,12 +6,14 @@ import type { DeclaredEntry, Hub, YamlLocation } from '../hub.ts'
 import { isOverridden } from '../override-merge.ts'
 import { overridesLocation } from '../overrides.ts'
 import { isMapping, valueAt } from '../value.ts'
+import { envNameOf, isEnvVarEntry } from '../env-var-entry.ts'
+import { entriesWithId } from '../pages.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
 /** Returns the location where the entry is, or would be, declared. */
 export function declarationPath(hub: Hub, entry: Named): YamlLocation {
-  return pathInProject(hub, entry.project, keysInProject(entry))
+  return pathInProject(hub, entry.project, keysIn(hub, entry))
 }
 
 /** Returns the location where an environment variable is, or would be, listed. */
@@ -37,7 +39,7 @@ export function overridePaths(hub: Hub, entry: Named): Map<string, YamlLocation>
 /** Returns where an environment's override of the entry belongs, even if it has no overrides yet. */
 export function overridePath(hub: Hub, entry: Named, environment: string): YamlLocation {
   const { file, keys } = hub.overrides?.get(environment) ?? overridesLocation(hub.file, environment, undefined)
-  return { file, keys: [...keys, entry.project, ...keysInProject(entry)] }
+  return { file, keys: [...keys, entry.project, ...keysIn(hub, entry)] }
 }
 
 /**
@@ -49,7 +51,15 @@ export function decidingPath(hub: Hub, entry: DeclaredEntry, field: string): Yam
   return (override && overridePaths(hub, entry).get(override.environment)) ?? declarationPath(hub, entry)
 }
 
-export function keysInProject({ kind, id, project }: Named): string[] {
+/** Only its declaration has the key of a renamed environment variable. */
+function keysIn(hub: Hub, entry: Named): string[] {
+  return keysInProject((isEnvVarEntry(entry) && entriesWithId(hub, entry.id).find(isEnvVarEntry)) || entry)
+}
+
+export function keysInProject(entry: Named): string[] {
+  const { kind, id, project } = entry
+  const name = envNameOf(entry)
+  if (name !== undefined) return ['env_vars', name]
   return [SECTIONS[kind], kind === 'secret' ? id.slice(project.length + 1) : id]
 }
 

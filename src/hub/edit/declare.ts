@@ -11,14 +11,18 @@ import type { DeclaredEntry } from '../hub.ts'
 import { isMapping, type Mapping, valueAt } from '../value.ts'
 import { type Branch, insertKeys, NotEditable } from './yaml-insert.ts'
 import { CASE_COMMENT } from './entry-comment.ts'
-import { setEntryComment } from './yaml-edit.ts'
+import { setEntryComment, inlineYaml } from './yaml-edit.ts'
 import { quotedText } from './yaml-quote.ts'
 import { parentPaths } from '../../base/text/parent-paths.ts'
+import { storedEnvName, isEnvVarEntry, externalLine } from '../env-var-entry.ts'
+import { declaredEnvId } from '../read-env-vars.ts'
 
 /** An entry to declare. The id and project name must be valid. The id of a service secret is `<project>/<name>`. */
 export type DeclaredAddition = Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & {
   readonly sharedWith?: DeclaredEntry['sharedWith'] | undefined
   readonly isCaseInsensitive?: boolean | undefined
+  /** For the entry of an environment variable: its key under `env_vars`. Default: its name in Vault. */
+  readonly envVar?: string | undefined
 }
 
 export interface DeclareOptions {
@@ -167,6 +171,15 @@ function external(sharedWith: DeclaredAddition['sharedWith']): string {
   return `{ external: true, ${sharing} }`
 }
 
+function lineOf(addition: DeclaredAddition): [section: string, name: string, text: string] {
+  const { kind, id, project, sharedWith } = addition
+  const stored = storedEnvName(addition)
+  if (stored === undefined)
+    return [SECTIONS[kind], kind === 'secret' ? id.slice(project.length + 1) : id, external(sharedWith)]
+  const { envVar = stored } = addition
+  return ['env_vars', envVar, inlineYaml(externalLine(id, envVar) as Json)]
+}
+
 interface Additions {
   /** The additions, by project. */
   readonly tree: Map<string, Branch>
@@ -181,7 +194,8 @@ function additions(before: Mapping, own: ReadonlyMap<string, OwnFile>, { entries
   const tree = new Map<string, Map<string, Map<string, string> | string>>()
   const added: string[] = []
   const left: string[] = []
-  for (const { kind, id, project, sharedWith } of entries) {
+  for (const addition of entries) {
+    const { kind, id, project } = addition
     const address = `${kind}:${id}`
     if (known.has(address)) continue
     if (known.isInTheWay(address)) {
@@ -195,16 +209,17 @@ function additions(before: Mapping, own: ReadonlyMap<string, OwnFile>, { entries
     if (!tree.has(project) && !Object.hasOwn(projects, project) && owner !== undefined)
       sections.set('owner', quotedText(owner))
     tree.set(project, sections)
-    const section = sections.get(SECTIONS[kind])
+    const [key, name, text] = lineOf(addition)
+    const section = sections.get(key)
     const names = section instanceof Map ? section : new Map<string, string>()
-    sections.set(SECTIONS[kind], names.set(kind === 'secret' ? id.slice(project.length + 1) : id, external(sharedWith)))
+    sections.set(key, names.set(name, text))
   }
   return { tree: new Map([...tree].map(([project, sections]) => [project, inOrder(sections)])), added, left }
 }
 
-/** Sorts a project's sections into the standard order: owner, connections, variables, secrets. */
+/** Sorts a project's sections into the standard order: owner, connections, variables, secrets, env_vars. */
 function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value> {
-  const order = ['owner', ...Object.values(SECTIONS)]
+  const order = ['owner', ...Object.values(SECTIONS), 'env_vars']
   return new Map([...sections].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)))
 }
 
@@ -226,6 +241,11 @@ class Declarations {
 
   constructor(projects: Mapping) {
     for (const [project, sections] of Object.entries(projects)) {
+      const envVars = valueAt(sections, ['env_vars'])
+      for (const [name, written] of Object.entries(isMapping(envVars) ? envVars : {})) {
+        const id = isMapping(written) ? declaredEnvId(project, name, written) : undefined
+        if (id !== undefined) this.#addresses.add(`secret:${id}`)
+      }
       for (const [kind, section] of Object.entries(SECTIONS)) {
         const former = valueAt(sections, ['renamed', section])
         for (const name of Object.keys(isMapping(former) ? former : {}))
@@ -243,7 +263,8 @@ class Declarations {
   add(address: string, isExternal: boolean): void {
     this.#addresses.add(address)
     if (!isExternal) this.#valued.add(caseless(address))
-    for (const folder of parentPaths(address)) this.#above.add(folder)
+    // A service secret may be called `env`, like the folder of the environment variables.
+    for (const folder of address.startsWith('secret:') ? [] : parentPaths(address)) this.#above.add(folder)
   }
 
   has(address: string): boolean {
@@ -252,6 +273,7 @@ class Declarations {
 
   isInTheWay(address: string): boolean {
     if (address.split(/[:/]/).includes('__proto__')) return true
+    if (address.startsWith('secret:') && isEnvVarEntry({ kind: 'secret', id: address })) return false
     return (
       this.#valued.has(caseless(address)) ||
       this.#above.has(address) ||

@@ -15,6 +15,7 @@ import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { EnvVar, Reference, RotationRule } from '../hub.ts'
 import { objectPath, SHARED } from '../layout.ts'
 import { ROTATION_METHODS } from '../rotation-methods.ts'
+import { storedEnvName } from '../env-var-entry.ts'
 
 /** The facts that a stored catalog is validated against. They come from sources that teams cannot modify. */
 export interface TrustedCatalogContext extends Pick<Catalog, 'project' | 'vaultName' | 'vault' | 'teams'> {
@@ -98,7 +99,7 @@ function ownEntry(stored: unknown, place: Omit<TrustedCatalogContext, 'vaultName
   const { kind, id, path, external, sharedWith, isFernetKey, rotate, envVars, fields } = fieldsIn(stored)
   if ((kind !== 'connection' && kind !== 'variable' && kind !== 'secret') || !isText(id)) return undefined
   const name = kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
-  if ((kind === 'variable' ? checkVariableKey : checkConnectionId)(name)?.severity === 'error') return undefined
+  if ((kind === 'variable' ? checkVariableKey : checkConnectionId)(storedEnvName({ kind, id }) ?? name)?.severity === 'error') return undefined
   const own =
     kind === 'secret'
       ? `${vault.projects}/${vaultName}/${name}`

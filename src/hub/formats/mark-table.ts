@@ -6,28 +6,7 @@
  * version 0, which proves nothing.
  */
 import { LOGIN } from './login-mark.ts'
-import {
-  CHANGE_PREFIX,
-  COPY_OF,
-  type CustomMetadata,
-  FROM_BACKEND,
-  HISTORY_OPEN,
-  IMPORT_VERSIONS,
-  MOVED,
-  OWN_KEYS,
-  PENDING_SET,
-  PROMOTED,
-  RECOVERING,
-  RENAMED_FROM,
-  RENAMING_TO,
-  REVOKED_VERSION,
-  SYNC_CLAIM,
-  SYNC_DIGEST,
-  SYNC_HELD,
-  SYNC_VERSION,
-  TIMER_DUE,
-  WRITTEN_VERSION,
-} from './marks.ts'
+import { CHANGE_PREFIX, COPY_OF, type CustomMetadata, FROM_BACKEND, HISTORY_OPEN, IMPORT_VERSIONS, MOVED, OWN_KEYS, PENDING_SET, PROMOTED, RECOVERING, RENAMED_FROM, RENAMING_TO, REVOKED_VERSION, SYNC_CLAIM, SYNC_DIGEST, SYNC_HELD, SYNC_VERSION, TIMER_DUE, WRITTEN_VERSION, SPLIT } from './marks.ts'
 
 /** `move` is a rename or a move to another team. `restore` recreates an entry from a backup. */
 export type CopyKind = 'move' | 'restore' | 'promote'
@@ -73,6 +52,7 @@ export const MARKS: readonly Mark[] = [
   { key: COPY_OF, copiedBy: SAME_ENVIRONMENT },
   { key: FROM_BACKEND, copiedBy: SAME_ENVIRONMENT },
   { key: MOVED, copiedBy: SAME_ENVIRONMENT },
+  { key: SPLIT, copiedBy: SAME_ENVIRONMENT, versions: [0] },
   { key: SYNC_DIGEST, copiedBy: SAME_ENVIRONMENT },
   { key: SYNC_VERSION, copiedBy: SAME_ENVIRONMENT, versions: [0] },
   { key: SYNC_HELD, copiedBy: SAME_ENVIRONMENT, versions: [0] },

@@ -192,6 +192,9 @@ export const COPY_OF = 'plenum-copy-of'
 /** When an entry is moved, a copy stays at the old path. This metadata key identifies that copy. */
 export const MOVED = 'plenum-moved'
 
+/** On a secret whose environment variables `plenum upgrade` has given entries of their own: its version after that. */
+export const SPLIT = 'plenum-split'
+
 export function isCopy(metadata: CustomMetadata): boolean {
   return metadata[COPY_OF] !== undefined
 }

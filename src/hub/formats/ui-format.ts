@@ -48,16 +48,12 @@ export interface LocalActions {
 export const MAX_DECLARATIONS = 20
 
 export interface DeclarationRequest {
-  /**
-   * `restore` undoes a `remove`. It works only on the machine where the declaration was removed. `list` is like `add`,
-   * and also lists a secret's `fields` under `env_vars`. `unlist` removes the names in `fields`, and `relist` undoes that.
-   */
-  readonly change: 'add' | 'remove' | 'restore' | 'list' | 'unlist' | 'relist'
+  /** `restore` undoes a `remove`. It works only on the machine where the declaration was removed. */
+  readonly change: 'add' | 'remove' | 'restore'
   readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & {
     readonly project: string
-    readonly fields?: readonly string[] | undefined
-    /** The `fields` to list as settings. */
-    readonly settings?: readonly string[] | undefined
+    /** For a new environment variable: whether its value is not secret. */
+    readonly isSetting?: boolean | undefined
   })[]
   readonly isDryRun: boolean
 }

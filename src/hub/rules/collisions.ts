@@ -13,6 +13,7 @@ import { objectPath } from '../layout.ts'
 import { formatPosition } from '../messages.ts'
 import type { DraftEntry } from '../normalise.ts'
 import type { RuleContext } from './rule.ts'
+import { isEnvVarEntry } from '../env-var-entry.ts'
 
 export function checkCollisions({ draft, findings }: RuleContext): void {
   const byPath = new Map<string, DraftEntry>()
@@ -53,7 +54,8 @@ export function checkCollisions({ draft, findings }: RuleContext): void {
   }
   for (const one of draft.entries) {
     const above = entryAbove(commonPath(one), byPath)
-    if (above === undefined) continue
+    // A service secret may be called `env`, like the folder of the environment variables.
+    if (above === undefined || isEnvVarEntry(one.entry)) continue
     const text = `this entry would be nested under another entry, ${above.entry.path} (line ${above.entry.at.line})`
     findings.error(
       { path: one.path, on: 'key' },

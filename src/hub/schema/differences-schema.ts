@@ -26,7 +26,7 @@ export const DIFFERENCES: {
       type: ['object', 'string'],
       additionalProperties: {
         type: 'object',
-        properties: { connections: entries, variables: entries, secrets: entries },
+        properties: { connections: entries, variables: entries, secrets: entries, env_vars: entries },
         additionalProperties: false,
       },
       examples: [{ trading: { connections: { orders: { host: 'db.example.com' } } } }, 'prod.yaml'],

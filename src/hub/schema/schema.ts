@@ -13,7 +13,7 @@ import { MAINTENANCE, MAINTENANCE_KEYS } from './maintenance-schema.ts'
 import { MIN_CHARACTERS, alphabetOf, DEFAULT_RECIPE } from '../alphabets.ts'
 import { TEST } from '../declared-test.ts'
 import { DIFFERENCES } from './differences-schema.ts'
-import { ENV_VAR_KEYS, ENV_VARS } from './env-vars-schema.ts'
+import { envVarsSchema } from './env-vars-schema.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from '../file-text.ts'
 import { LOCATION, LOCATION_KEYS } from './location-schema.ts'
 import { PIPELINE, PIPELINE_KEYS } from './pipeline-schema.ts'
@@ -211,6 +211,8 @@ const secret = z
       "A service secret, used by the project's own services and not by Airflow. Every field must be a reference, except a login and its settings, such as host and port.",
   })
 
+const envVars = envVarsSchema({ external, ...Object.assign({}, ...anywhere.map(({ shape }) => shape)), ...fileForm })
+
 const project = z
   .strictObject({
     owner: z
@@ -227,7 +229,7 @@ const project = z
       description:
         "Secrets for the project's own services, stored at <vault.projects>/<project>/<name>. Airflow reads only those that env_vars or airflow.options name.",
     }),
-    env_vars: ENV_VARS,
+    env_vars: envVars.schema,
     renamed: RENAMED,
   })
   .meta({ description: 'The connections, variables and secrets of one team.' })
@@ -491,5 +493,5 @@ export const KNOWN_KEYS: Readonly<Record<MappingKind, readonly string[]>> = {
   project: Object.keys(project.shape),
   allow: ALLOW_KEYS,
   connection: Object.keys(connection.shape),
-  env_var: ENV_VAR_KEYS,
+  env_var: envVars.keys,
 }

@@ -13,7 +13,6 @@ import {
   storedVariable,
 } from '../../airflow/index.ts'
 import { isReservedName } from '../../base/text/reserved-variables.ts'
-import type { envSecretChooser } from '../../hub/env-secret.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 import { isProjectName } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -34,6 +33,7 @@ import {
 } from './selection.ts'
 import type { Speller, Spelling } from './spelling.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import type { envVarIdChooser } from '../../hub/env-var-entry.ts'
 
 /** The Vault entry that receives an imported value. The value becomes either the whole entry or one of its fields. */
 export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
@@ -82,7 +82,7 @@ export interface EvaluateEntryOptions extends SelectOptions {
   readonly spell: Speller
   /** The variables of `listing`, by name. */
   readonly envVars: ReadonlyMap<string, readonly ListedVariable[]>
-  readonly envSecretFor: ReturnType<typeof envSecretChooser>
+  readonly newEnvVarId: ReturnType<typeof envVarIdChooser>
 }
 
 export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions): EntryEvaluation {
@@ -295,9 +295,9 @@ function placeName(found: FoundEntry, spellings: Spellings, options: EvaluateEnt
   // Every clone would be asked for a value that nobody has.
   if (isNew && found.data.reveal()['value'] === '')
     return skipEnvVar(found, 'the line has no value', `once it has one, run ${plenum(`set ${found.id}`)}`)
-  const secret = isNew ? options.envSecretFor(home.project, { name: found.id }) : ENV_SECRET
-  const targets = [{ ...home, id: `${home.project}/${secret}`, notes: [] }] as const
-  const field = { kind: 'secret', targets, field: found.id, data: found.data, found } as const
+  const id = isNew ? options.newEnvVarId(home.project, { name: found.id }) : `${home.project}/${ENV_SECRET}`
+  const targets = [{ ...home, id, notes: [] }] as const
+  const field = { kind: 'secret', targets, field: isNew ? undefined : found.id, data: found.data, found } as const
   return { kind: 'candidate', candidate: isNew ? { ...field, envVar: 'new' } : field, findings: [] }
 }
 

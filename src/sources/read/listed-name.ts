@@ -3,6 +3,7 @@ import type { ListedEnvVar } from '../../hub/env-var-name.ts'
 import { setHint } from '../../hub/external.ts'
 import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
 import type { FoundEntry } from './found.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 export type ListedVariable = ListedEnvVar<DeclaredEntry>
 
@@ -24,5 +25,5 @@ export function listedPlace(
   if (found.data.reveal()['value'] === '') return { text: 'the line has no value', hint }
   if (isFile) return { text: 'Vault keeps the content of this file, not its path', hint }
   if (entry.kind === 'connection') return { text: `this is only the ${field} of connection ${entry.id}`, hint }
-  return { ...entry, field: entry.kind === 'secret' ? splitFieldPath(field).join('.') : undefined }
+  return { ...entry, field: entry.kind === 'secret' && !isEnvVarEntry(entry) ? splitFieldPath(field).join('.') : undefined }
 }

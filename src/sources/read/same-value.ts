@@ -91,8 +91,9 @@ export function entriesOf({ kind, data, members }: Unit): ImportedEntry[] {
     const mark = kind !== 'secret' &&
       all.some((one) => one.environmentName !== undefined) && { isCaseInsensitive: true }
     const entry = { kind, id, project, because, reason, data, metadata, origins, notes: [...unique.values()], ...mark }
-    const newEnvVars = [...new Set(members.flatMap(({ envVar, found }) => (envVar === 'new' ? found.id : [])))]
-    return members.some(({ envVar }) => envVar !== undefined) ? { ...entry, addsFields: true, newEnvVars } : entry
+    const added = members.find(({ envVar }) => envVar === 'new')
+    if (added !== undefined) return { ...entry, envVar: added.found.id }
+    return members.some(({ envVar, field }) => envVar && field) ? { ...entry, addsFields: true } : entry
   })
 }
 

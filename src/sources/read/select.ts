@@ -14,7 +14,6 @@
  * the value for all of them.
  */
 import { classifyName } from '../../airflow/detect/index.ts'
-import { envSecretChooser } from '../../hub/env-secret.ts'
 import { listEnvVars } from '../../hub/env-var-name.ts'
 import { projectAssigner } from './assign.ts'
 import {
@@ -37,6 +36,7 @@ import { dedupe } from './dedupe.ts'
 import { entriesOf, gathered, idsOf, joined, nameOf, placesOf, type Unit, unitOf } from './same-value.ts'
 import { append, groupBy } from '../../base/collections/groups.ts'
 import { KINDS } from './patterns.ts'
+import { envVarIdChooser } from '../../hub/env-var-entry.ts'
 
 /**
  * Selects the entries to import from all sources.
@@ -117,8 +117,8 @@ class Selector {
     const assign = projectAssigner(this.#options.rules)
     const envVars = groupBy(listEnvVars(this.#options.listing ?? []), ({ name }) => name)
     const spell = createSpeller(found, this.#options)
-    const envSecretFor = envSecretChooser(this.#options.listing ?? [])
-    const options = { ...this.#options, assign, classify: this.#classify, spell, envVars, envSecretFor }
+    const newEnvVarId = envVarIdChooser(this.#options.listing ?? [])
+    const options = { ...this.#options, assign, classify: this.#classify, spell, envVars, newEnvVarId }
     return found.flatMap((one) =>
       withListedVariable(evaluateEntry(one, options), options).flatMap((judgement): Candidate[] => {
         this.#findings.push(...judgement.findings)

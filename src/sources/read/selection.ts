@@ -97,8 +97,8 @@ export interface ImportedEntry {
   readonly isCaseInsensitive?: boolean
   /** Set if the entry was read from the very path that it would be written to. */
   readonly isOwnSource?: boolean
-  /** The fields to list under `env_vars`. */
-  readonly newEnvVars?: readonly string[]
+  /** The name of the new environment variable that the entry is. */
+  readonly envVar?: string
 }
 
 /**

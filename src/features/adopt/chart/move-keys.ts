@@ -7,7 +7,7 @@
 import type { Json, Sensitive } from '../../../base/sensitive/index.ts'
 import { isReadAtStart, isReservedName } from '../../../base/text/reserved-variables.ts'
 import { deliversVariable } from '../../../core/kubernetes/generated-values.ts'
-import { envVarsOf, reachesAllTeams, TO_AIRFLOW } from '../../../hub/env-vars.ts'
+import { envVarsOf, reachesAllTeams, TO_AIRFLOW, isForAirflow } from '../../../hub/env-vars.ts'
 import { edited } from '../../../sources/clean-up/dotenv-edit.ts'
 import { editValues } from '../../../sources/clean-up/values-edit.ts'
 import { isSelected } from '../../../sources/read/candidate.ts'
@@ -32,6 +32,7 @@ import { hasWord } from '../model/other-readers.ts'
 import type { SecretVariable } from '../survey/secret-variables.ts'
 import { codeOf } from './connect-chart.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { envVarsNamed } from '../../../hub/pages.ts'
 
 interface KeyOptions extends Pick<SurveyOptions, 'except' | 'removeOld'> {
   readonly overwrite?: boolean | undefined
@@ -115,10 +116,11 @@ function replacedByEntries({ live, early, stores, code }: Survey): Served[] {
   })
 }
 
-/** Whether the generated values had the name before this run. */
+/** Whether the pods got the name before this run. */
 export function isDelivered(project: Project, { early }: Survey, name: string): boolean {
   const { chartValues: file } = early.target
-  return file !== undefined && deliversVariable(decodeText(project.originalFile(file)), name)
+  const isListed = envVarsNamed(early.hub, name).some(isForAirflow)
+  return file !== undefined && isListed && deliversVariable(decodeText(project.originalFile(file)), name)
 }
 
 interface Key {

@@ -22,7 +22,7 @@ import type { Planned } from '../plan/plan.ts'
 import { recordLabel } from '../undo/undo.ts'
 import { writeContainerEnvs } from '../../../core/runtime/refresh-env.ts'
 import { serving } from '../../../core/runtime/served.ts'
-import { publishHub } from '../../../core/reconcile/publish.ts'
+import { publishHub, publishAddedNames } from '../../../core/reconcile/publish.ts'
 import { releaseUnused } from '../project/release-unused.ts'
 
 const isIgnoreFile = ({ path }: FileEdit): boolean => path.endsWith('.dockerignore')
@@ -113,6 +113,7 @@ async function saveUndoRecords(
       const access = accessOf(hub.hub, hub.target)
       // The Airflow that this run connects gets its login from here, unless a joined host's timer provides it.
       const requested = connection !== undefined && hub.served?.host === undefined ? readersOf(access) : []
+      await publishAddedNames(hub.hub, survey.early.hub, { ...hub, endpoint, client, observer, signal })
       if (!keepsOwnLogin(hub.target)) {
         await writeReaderCredentials(open, access, { endpoint, client, signal, requested })
         // A later run must not take this folder for a host's clone, even if it got no login.

@@ -42,8 +42,12 @@ export interface AirflowDetails {
   readonly compose?: ComposeDetails | undefined
 }
 
-/** `role` is the short name of the project's role. */
-type HostEnv = ListedEnv & { readonly role: string }
+export interface HostEnv extends ListedEnv {
+  /** The short name of the project's role. */
+  readonly role: string
+  /** The path of the project's list in Vault, which replaces `variables`. */
+  readonly list?: string | undefined
+}
 
 export interface ComposeDetails {
   /** The folder that Airflow's containers mount. */
@@ -83,7 +87,7 @@ const VARIABLE = z.object({
   isFile: z.boolean(),
   isSecret: z.boolean(),
 })
-const ENVS = z.array(z.object({ project: NAME, role: NAME, service: NAME, file: NAME, variables: z.array(VARIABLE) }))
+const ENVS = z.array(z.object({ project: NAME, role: NAME, service: NAME, file: NAME, variables: z.array(VARIABLE), list: z.string().optional() }))
 const ID = z.object({ kind: z.enum(['connection', 'variable', 'option', 'env']), id: z.string() })
 const IDS = z.array(ID)
 const LOCATION = ID.extend({ path: z.string(), keys: z.array(z.string()).optional(), isFile: z.boolean().optional() })

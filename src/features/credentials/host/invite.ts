@@ -2,13 +2,12 @@
 import { relative } from 'node:path'
 import { providerOf } from '../../../airflow/index.ts'
 import { readsKwargsCommand, secretsSettings } from '../../../airflow/settings.ts'
-import { usageError } from '../../../base/findings/failure.ts'
+import { usageError, CommandError } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { type AirflowEndpoint, servesPage, settingsOptions } from '../../../core/credentials/airflow-files.ts'
-import { listedVariables } from '../../../core/env-files/declared.ts'
 import { endpointForClients } from '../../../core/credentials/read-role-folder.ts'
 import { filesOfRole, type RoleFolder, serverFiles as filesOfServer } from '../../../core/credentials/role-folder.ts'
-import { inSession } from '../../../core/entries/find.ts'
+import { inSession, type Session } from '../../../core/entries/find.ts'
 import {
   type CreatedInvitation,
   createInvitation,
@@ -29,11 +28,14 @@ import { layoutOf } from './layout.ts'
 import { isInside } from '../../../base/system/programs.ts'
 import type { ClientFile } from '../../../core/credentials/client-file.ts'
 import { listedEnvs } from '../../../core/env-files/container-env.ts'
-import { containerEnvsOf } from '../../../hub/env-vars.ts'
+import { containerEnvsOf, envVarsOf } from '../../../hub/env-vars.ts'
 import { hostRecordsFolder } from '../../../hub/access/host-roles.ts'
 import { listSecrets } from '../../../vault/index.ts'
 import { pipelinesIn } from '../../../hub/access/readers.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { envVarSource } from '../../../core/credentials/env-vars-files.ts'
+import { canReadLists } from '../../../core/records/env-var-lists.ts'
+import { envVarListPath } from '../../../hub/access/env-var-rules.ts'
 
 /** A runner has no Airflow, so it gets no files and repeats no lookups. */
 const RUNNER_DETAILS = {
@@ -69,6 +71,7 @@ export async function inviteAirflowHost(
   const lookups = all.flatMap((one) => (one.external ? [] : { kind: one.kind, id: one.id }))
   const external = all.flatMap((one) => (one.external ? { kind: one.kind, id: one.id } : []))
   return inSession(hub, options, 'change', async (session) => {
+    await requireLists(session, [roles.reader, ...(options.projects ?? []).map((one) => roleOfProject(hub, one))])
     const endpoint = endpointForClients(hub, session.endpoint)
     const folder = folderOnHost(hub, roles, endpoint, options)
     const files = templatesOf(filesOfRole(folder), folder.files.folder)
@@ -116,10 +119,19 @@ function orderOf(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = D
   }
 }
 
+async function requireLists(session: Session, roles: readonly HubRole[]): Promise<void> {
+  for (const role of roles)
+    if (envVarsOf(session.hub, role.purpose).length > 0 && !(await canReadLists(session, role)))
+      throw new CommandError('env-vars-unpublished', `role ${shortRoleName(role)} cannot read the names under env_vars`, {
+        hint: `run ${plenum('apply')} first`,
+      })
+}
+
 function lookupsOnHost({ hub }: OpenHub, reader: HubRole): HostLookups {
   return {
     folders: lookupFolders(hub, reader.purpose),
-    listed: lookupsOf(hub, reader).flatMap(({ kind, id }) => (kind === 'option' || kind === 'env' ? { kind, id } : [])),
+    listed: lookupsOf(hub, reader).flatMap(({ kind, id }) => (kind === 'option' ? { kind, id } : [])),
+    lists: envVarSource(hub, reader.purpose).lists ?? [],
   }
 }
 
@@ -185,7 +197,7 @@ function folderOnHost(
     login: loginOf(reader),
     service: undefined,
     options,
-    envVars: listedVariables(hub.hub, reader.purpose),
+    envVars: envVarSource(hub.hub, reader.purpose),
     settingsFiles: [files.settings],
     plugin: {
       settings: pluginSettings(hub, page !== undefined),
@@ -207,7 +219,10 @@ function composeDetails(hub: OpenHub, folder: RoleFolder): ComposeDetails {
   return {
     files: templatesIn(folder.files.mounted),
     writerFiles: templatesIn(MOUNTED.writer),
-    envs: listedEnvs(hub.hub).map((one) => ({ ...one, role: shortRoleName(roleOfProject(hub, one.project)) })),
+    envs: listedEnvs(hub.hub).map((one) => {
+      const role = roleOfProject(hub, one.project)
+      return { ...one, role: shortRoleName(role), list: envVarListPath(hub.hub, role.purpose) }
+    }),
   }
 }
 

@@ -7,6 +7,11 @@ import type { Credentials } from '../../../core/runtime/credential-files.ts'
 import { AUTH_MOUNT } from '../../../hub/index.ts'
 import { appRoleToken, revokeSelf, VaultClient } from '../../../vault/index.ts'
 import { withClient } from '../../../vault/with-client.ts'
+import type { HostEnv } from './delivery.ts'
+import { readList } from '../../../core/records/env-var-lists.ts'
+import { variablesOfService } from '../../../hub/formats/env-var-list.ts'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** What the env files should contain. */
 export type EnvTexts = ReadonlyMap<ListedEnv, EnvContent['text']>
@@ -23,16 +28,21 @@ export function asRole<T>(
   return withClient(new VaultClient({ ...hostConnection(vault), tokens }), work)
 }
 
-/** @throws {VaultError} */
+/** @throws {CommandError | VaultError} */
 export function readAsProject(
   login: HostLogin,
   credentials: Credentials,
-  env: ListedEnv,
+  env: HostEnv,
   signal: AbortSignal,
-): Promise<EnvContent> {
+): Promise<EnvContent & { readonly env: ListedEnv }> {
   return asRole(login, credentials, async (client) => {
-    const content = await readContainerEnv({ client, mount: login.mount, signal }, env)
+    const { hub: name, mount } = login
+    const lines = env.list && (await readList({ client, hub: { name, vault: { mount } }, signal }, env.list))
+    if (env.list !== undefined && !lines)
+      throw new CommandError('env-vars-unpublished', `Vault has no list at ${env.list}: run ${plenum('apply')}`)
+    const listed = lines ? { ...env, variables: variablesOfService(lines, env.service) } : env
+    const content = await readContainerEnv({ client, mount, signal }, listed)
     await revokeSelf(client, signal)
-    return content
+    return { ...content, env: listed }
   })
 }

@@ -1,7 +1,7 @@
 /** The renewal on Airflow's host, which its timer runs. */
 import { statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { usageError } from '../../../base/findings/failure.ts'
+import { usageError, CommandError } from '../../../base/findings/failure.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
 import { type RenewedHost, renewHost, type RenewHostOptions, withLoginLock } from '../../../core/hosts/renew.ts'
 import { credentialFiles, readCredentials } from '../../../core/runtime/credential-files.ts'
@@ -69,12 +69,12 @@ export function refreshHostEnvs(
       const credentials = readCredentials(credentialFiles(roleFolder(loginFile, env.role)))
       if (credentials === undefined || ![...issued, ...kept].includes(env.role)) continue
       try {
-        const { text, problems } = await readAsProject(readHostLogin(loginFile), credentials, env, signal)
+        const { text, problems, env: listed } = await readAsProject(readHostLogin(loginFile), credentials, env, signal)
         if (writeFor(uid, join(envFolder, env.file), text)) result.updated.push(env.service)
         result.problems.push(...problems)
-        result.texts.set(env, text)
+        result.texts.set(listed, text)
       } catch (error) {
-        if (!(error instanceof VaultError)) throw error
+        if (!(error instanceof VaultError || error instanceof CommandError)) throw error
         result.problems.push(`the env file of service ${env.service} was not updated: ${error.message}`)
       }
     }

@@ -23,6 +23,7 @@ import { readDelivery } from './delivery.ts'
 import type { EnvTexts } from './project-env.ts'
 import { type NamedAnswer, nextLookups, reloadsLogin, reportedFindings } from './report-findings.ts'
 import { findHostWorkloads, type HostWorkloads } from './workloads.ts'
+import { readList } from '../../../core/records/env-var-lists.ts'
 
 interface Reported extends Pick<HostWorkloads, 'containers'> {
   readonly findings: readonly ReportedFinding[]
@@ -49,13 +50,15 @@ export async function reportLookups(
     withLoginLock(loginFile, signal, () =>
       asHost(readHostLogin(loginFile), { signal, refusalFolder: dirname(loginFile) }, (it) => work({ ...it, hub })),
     )
-  const { at, last, stored } = await inVault(async (target) => ({
+  const { at, last, stored, lists } = await inVault(async (target) => ({
     at: await serverTime(target.client, signal),
     last: (await readRecord(hostReport(host), target)).content,
     stored: await storedLocations({ client: target.client, mount, signal }, lookups.folders),
+    lists: await mapBounded(lookups.lists ?? [], CONCURRENCY, async (path) => (await readList(target, path)) ?? []),
   }))
+  const listed = [...lookups.listed, ...lists.flat().map(({ name }) => ({ kind: 'env' as const, id: name }))]
   const { chosen, cursor } = nextLookups(stored, last)
-  const { containers, ...asked } = await askAirflow(loginFile, login, renewed, [...chosen, ...lookups.listed], signal)
+  const { containers, ...asked } = await askAirflow(loginFile, login, renewed, [...chosen, ...listed], signal)
   return inVault(async (target) => {
     const findings = await withoutDeleted(target, asked.findings, stored)
     const report: HostReport = {
@@ -63,7 +66,8 @@ export async function reportLookups(
       everyMs: renewalPeriodMs(lifetimeMs),
       answeredAt: asked.hasAnswer ? at : last?.answeredAt,
       role: roles[0]?.name ?? '',
-      listed: lookups.listed.map(subjectOf),
+      listed: listed.map(subjectOf),
+      lists: lookups.lists,
       cursor,
       findings,
       oldInContainers:

@@ -44,6 +44,7 @@ import type {
 import type { Shape } from '../../../hub/hub.ts'
 import { envVarsNamed } from '../../../hub/pages.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { inTurnIfNew } from '../file-turn.ts'
 
 /** State that is preserved across retries. */
 interface RetryState {
@@ -60,13 +61,9 @@ export function set(options: SetFlags, screen: Screen, name: string, field: stri
   return change(options, screen, (hub, how, memory) => {
     const enter = (question: string, isSecret: boolean) =>
       memory.once(() => enterValue(question, isSecret, screen, how.signal, options.fromFile))
-    return setField(hub, name, {
-      ...how,
-      field,
-      project: options.project,
-      value: options.unset === true ? null : enter,
-      isJson: options.asJson,
-    })
+    const value = options.unset === true ? null : enter
+    const asked = { ...how, field, project: options.project, value, isJson: options.asJson }
+    return inTurnIfNew(hub, name, how, (current) => setField(current, name, asked))
   })
 }
 
@@ -89,7 +86,8 @@ export function addEnv(options: AddEnvFlags, screen: Screen, name: string): Prom
   const { project, to, asFile, fromFile, setting } = options
   return change(options, screen, (hub, how, memory) => {
     const value = (question: string) => memory.once(() => enterValue(question, true, screen, how.signal, fromFile))
-    return addEnvVar(hub, { name, project, to, setting, as: asFile ? 'file' : undefined, value }, how)
+    const asked = { name, project, to, alias: options.name, setting, as: asFile ? 'file' : undefined, value } as const
+    return inTurnIfNew(hub, name, how, (current) => addEnvVar(current, asked, how))
   })
 }
 

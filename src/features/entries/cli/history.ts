@@ -48,8 +48,7 @@ async function listVersions(options: HistoryFlags, screen: Screen, name: string)
     ['VERSION', 'STATE', 'TIME', 'AGE', 'BY', 'VIA', 'FIELDS'],
     ...versions.flatMap(({ deletion, ...one }, index) => {
       const state = one.state === 'kept' || (one.state === 'deleted' && deletion !== undefined) ? '' : one.state
-      const older = ['earlier', `over ${ageOf(one.writtenAt, Date.now())}`, '-', 'no longer recorded', '']
-      const written = [String(one.version), state, ...(one.isOlder ? older : cells(one.writtenAt, one))]
+      const written = [String(one.version), state, ...cells(one.writtenAt, one)]
       const deleted = deletion ? [[String(one.version), deletion.action, ...cells(deletion.at, deletion)]] : []
       return [...deleted, ...copyRows(index), written]
     }),
@@ -70,8 +69,8 @@ async function listChanges(options: HistoryFlags, screen: Screen): Promise<numbe
       ...changes.map((one) => [
         ageOf(one.at, Date.now()),
         one.action,
-        one.kind,
-        one.id,
+        one.envVar === undefined ? one.kind : 'env',
+        one.envVar ?? one.id,
         String(one.version),
         ...writerCells(namePrefix(hub.hub), one, MAX_FIELDS),
       ]),

@@ -124,6 +124,7 @@ export const ADD_ENV_OPTIONS = {
   '--as-file': 'give programs the path of a private file that has the value',
   '--setting': 'the value is not secret: do not mask it in logs',
   '--to <service>': { help: 'a compose service that gets it, or `airflow` (default: airflow)', repeat: true },
+  '--name <name>': 'the name under which those compose services get it',
   ...ADD_VARIABLE_OPTIONS,
 } as const
 export type AddEnvFlags = Flags<typeof ADD_ENV_OPTIONS>

@@ -4,7 +4,7 @@
  */
 import { titleOf } from '../../../core/entries/entry.ts'
 import type { EntryReview } from '../../../core/entries/review.ts'
-import type { EntrySummary, EnvVarSummary } from '../../../core/entries/summary.ts'
+import type { EntrySummary } from '../../../core/entries/summary.ts'
 import { isForAirflow, TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import type { ShownEntry } from '../show.ts'
 import type { Paint } from '../../../core/plan/index.ts'
@@ -15,13 +15,15 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
-
-type ListRow = Omit<EntrySummary, 'kind'> & Pick<EnvVarSummary, 'isOlder'> & { readonly kind: string }
+import { isEnvVarEntry } from '../../../hub/env-var-entry.ts'
+import type { EnvVar } from '../../../hub/hub.ts'
 
 export function listText(summaries: readonly EntrySummary[], now: number, paint: Paint): string {
-  const entries = summaries.flatMap((entry): ListRow[] => [
-    ...(entry.onlyEnvVars ? [] : [entry]),
-    ...(entry.envVars ?? []).map((one) => ({ ...entry, ...one, kind: 'env', id: one.name, sources: [one.source] })),
+  const entries = summaries.flatMap((entry) => [
+    entry.envVar === undefined ? entry : { ...entry, kind: 'env', id: entry.envVar },
+    ...(entry.envVars ?? [])
+      .filter(({ name }) => name !== entry.envVar)
+      .map(({ name, field }) => ({ ...entry, kind: 'env', id: name, sources: [entry.envVar ?? `${field} of ${entry.id}`] })),
   ])
   const [head = '', ...rows] = table([
     ['PROJECT', 'KIND', 'ID', 'VERSION', 'AGE', 'FROM'],
@@ -30,7 +32,7 @@ export function listText(summaries: readonly EntrySummary[], now: number, paint:
       one.kind,
       one.id,
       String(one.version ?? '-'),
-      `${one.isOlder ? 'over ' : ''}${ageOf(one.writtenAt, now)}`,
+      ageOf(one.writtenAt, now),
       one.sources.join(', '),
     ]),
   ])
@@ -48,7 +50,7 @@ export function listText(summaries: readonly EntrySummary[], now: number, paint:
 export function entryText(entry: ShownEntry, prefix: string, now: number, paint: Paint): string {
   const { kind, id, project, version, writtenAt, writtenBy, reported, copied, fields, problem } = entry
   const variable = entry.envVars?.find(({ name }) => name === entry.envVar)
-  if (variable !== undefined) return envVarText(entry, variable, now, paint)
+  const title = entry.envVar === undefined ? kind : 'environment variable'
   const by = describeAuthor(prefix, writtenBy, reported)
   const changed = reported && describeFields(reported)
   const written = [
@@ -58,28 +60,24 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
     changed && `; changed: ${changed}`,
   ]
   return [
-    `${kind} ${paint.bold(visible(id))}${project === null ? '' : ` in project ${project}`}`,
+    `${title} ${paint.bold(visible(entry.envVar ?? id))}${project === null ? '' : ` in project ${project}`}`,
     paint.dim(visible(written.join(''))),
     ...(copied === undefined ? [] : [paint.dim(visible(copyText(copied, prefix, now)))]),
-    ...table(fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
+    ...table(variable ? envVarRows(entry, variable) : fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
     ...(entry.awaitsDeclaration ? [paint.dim(NOT_DECLARED)] : []),
     ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
   ].join('\n')
 }
 
-function envVarText(entry: ShownEntry, variable: EnvVarSummary, now: number, paint: Paint): string {
-  const { name, field, isFile, isSetting, to = [TO_AIRFLOW], version, writtenAt, problem } = variable
+function envVarRows(entry: ShownEntry, variable: EnvVar): string[][] {
+  const { field, isFile, isSetting, alias, to = [TO_AIRFLOW] } = variable
+  const services = to.map((service) => (alias === undefined ? service : `${service} (as ${alias})`))
   return [
-    `environment variable ${paint.bold(name)} in project ${entry.project}`,
-    paint.dim(`version ${version}, written ${variable.isOlder ? 'over ' : ''}${ageOf(writtenAt, now)} ago`),
-    ...table([
-      ['', isFile ? 'file content' : 'value', entry.fields[0]?.value ?? '********'],
-      ['', 'given to', [...to, ...(isForAirflow(variable) ? ['plenum run'] : []), 'plenum exec'].join(', ')],
-      ...(isSetting ? [['', 'in logs', 'not masked, because it is a setting']] : []),
-      ['', 'stored in', `${entry.kind} ${entry.id}, field ${field}`],
-    ]),
-    ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
-  ].join('\n')
+    ['', isFile ? 'file content' : 'value', entry.fields[0]?.value ?? '********'],
+    ['', 'given to', [...services, ...(isForAirflow(variable) ? ['plenum run'] : []), 'plenum exec'].join(', ')],
+    ...(isSetting ? [['', 'in logs', 'not masked, because it is a setting']] : []),
+    isEnvVarEntry(entry) ? ['', 'from', entry.sources.join(', ')] : ['', 'stored in', `${entry.kind} ${entry.id}, field ${field}`],
+  ]
 }
 
 function copyText({ at, writtenBy, reported }: NonNullable<ShownEntry['copied']>, prefix: string, now: number): string {
@@ -100,7 +98,7 @@ export function reviewText(review: EntryReview, paint: Paint): string {
   const { follows, fields, files, notes } = review
   const owner = review.envVar !== undefined && review.kind !== 'secret' ? ` of ${titleOf(review)}` : ''
   return [
-    `${paint.bold(actionText(review))}${follows === 0 || review.envVar !== undefined ? '' : `, currently at version ${follows}`}`,
+    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, currently at version ${follows}`}`,
     ...table(
       fields.map(({ name, change, place }) => [
         '',

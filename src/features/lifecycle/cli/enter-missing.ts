@@ -10,7 +10,6 @@ import { table } from '../../../base/text/table.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { usesLocalVault } from '../../../core/runtime/with-vault.ts'
-import { isEnvSecret } from '../../../hub/env-secret.ts'
 import { listEnvVars } from '../../../hub/env-var-name.ts'
 import { describeShape } from '../../../hub/external.ts'
 import type { DeclaredEntry, Hub } from '../../../hub/index.ts'
@@ -18,6 +17,7 @@ import { askText, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { UpFlags } from './options.ts'
+import { isEnvVarEntry, isPointer } from '../../../hub/env-var-entry.ts'
 
 /** Whether `plenum up` may ask an optional question. */
 export function isAttended({ yes }: Pick<UpFlags, 'yes'>, { interactive, quiet, io }: Screen): boolean {
@@ -80,13 +80,13 @@ function withoutValues({ entries }: Hub, { missing, verify }: UpReport): Missing
   )
   const absent = entries.filter(({ kind, id }) => addresses.has(`${kind}:${id}`))
   const variables = [
-    ...listEnvVars(absent.filter(isEnvSecret)),
+    ...listEnvVars(absent).filter((one) => !isPointer(one)),
     ...listEnvVars(entries).filter(({ name, entry }) =>
       lost.some(({ id, project }) => id === name && project === entry.project),
     ),
   ]
   return [
-    ...absent.filter((one) => !isEnvSecret(one)),
+    ...absent.filter((one) => !isEnvVarEntry(one)),
     ...variables.map(({ name: id, isFile, entry: { project } }) => ({ kind: 'env', id, project, isFile }) as const),
   ]
 }

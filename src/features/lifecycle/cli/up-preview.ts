@@ -10,6 +10,7 @@ import { hasStore, locateStores } from '../../../core/runtime/store-location.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { PreparationPreview } from '../prepare-hub.ts'
 import { findServiceStore } from '../../../core/runtime/service/store.ts'
+import { countChanges } from '../../../core/plan/summary.ts'
 
 /**
  * Prints the plan and returns the list of changes for a dry run. `start` is a phrase such as "until the command exits",
@@ -29,7 +30,7 @@ export function showPreparation(
   const credentials = dirname(run.credentials(environment, 'airflow').folder)
   return [
     ...(start === undefined ? [] : target.kind === 'service' ? serviceStart(hub, start) : embeddedStart(hub, start)),
-    plan.changes.length > 0 && `apply ${plural(plan.changes.length, 'change')} to environment ${environment}`,
+    countChanges(plan) > 0 && `apply ${plural(countChanges(plan), 'change')} to environment ${environment}`,
     ...issued.map((role) => `issue a secret ID for role ${role}`),
     hasSettings &&
       `${existsSync(settings) ? 'refresh' : 'write'} ${shown(settings)} and the credential folders in ${shown(credentials)}`,

@@ -1,6 +1,5 @@
 /** Formats promotion plans and environment comparisons for the terminal. Pure. */
 import type { ComparedEntry, EnvironmentComparison, SecretLocation } from '../../../hub/comparison.ts'
-import { hasEnvSecretName } from '../../../hub/env-secret.ts'
 import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'
 import { changeRow, type Paint, renderRows, revertsHint, revertsText, type Row } from '../../../core/plan/index.ts'
@@ -8,6 +7,7 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { isEnvVarEntry } from '../../../hub/env-var-entry.ts'
 
 const ACTIONS: readonly (readonly [PromotionStep['action'], sign: string, Row['tone'], counted: string])[] = [
   ['update', '~', 'warn', 'to change'],
@@ -35,8 +35,8 @@ export function promotionText(plan: PromotionPlan, paint: Paint, all: boolean): 
   })
 }
 
-function subjectOf({ kind, id, envVars }: PromotionStep): Pick<Row, 'kind' | 'id'> {
-  return envVars === undefined ? { kind, id } : { kind: 'env', id: envVars.join(', ') }
+function subjectOf({ kind, id, envVar }: PromotionStep): Pick<Row, 'kind' | 'id'> {
+  return envVar === undefined ? { kind, id } : { kind: 'env', id: envVar }
 }
 
 function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, 'text' | 'note' | 'hint'> {
@@ -62,11 +62,11 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     const scope = kept.length === 0 ? '' : ` (including ${visible(kept.join(', '))}, if you name the entry)`
     const single =
       step.kind === 'secret' && fields.length > 1
-        ? `to change only one, name its variable or use ${plenum('set', to)}; otherwise `
+        ? `to change only one, use ${plenum('set', to)}; otherwise `
         : ''
     const hint =
       action === 'conflict'
-        ? `${single}pass --overwrite to replace the target's value${scope}${step.envVars ? '' : '; to keep that value, declare an override in plenum.yaml'}`
+        ? `${single}pass --overwrite to replace the target's value${scope}${step.envVar ? '' : '; to keep that value, declare an override in plenum.yaml'}`
         : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }
@@ -88,9 +88,9 @@ export function comparedRows({
   entries,
   envVars = [],
 }: EnvironmentComparison): (Omit<ComparedEntry, 'kind'> & { kind: string })[] {
-  const holders = new Set(envVars.filter(hasEnvSecretName).map(({ id }) => id))
+  const listed = new Set(envVars.map(({ id }) => id))
   return [
-    ...entries.filter(({ kind, id }) => kind !== 'secret' || !holders.has(id)),
+    ...entries.filter((one) => !isEnvVarEntry(one) || !listed.has(one.id)),
     ...envVars.map(({ name, cells }) => ({ kind: 'env', id: name, cells, differing: [] })),
   ]
 }

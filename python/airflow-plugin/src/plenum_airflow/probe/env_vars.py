@@ -48,8 +48,9 @@ def stamps_of_running(module: Any) -> list[dict[str, Any]] | None:
 
 class EnvVars:
     def __init__(self, watch: VaultWatch) -> None:
-        self.watch = watch
         self.module: Any = sys.modules.get(ENV_VARS_MODULE)
+        self.listed = {one["name"]: one for one in self.module.WANTED} if self.module else {}
+        self.reads = {one["path"].partition("/data/")[2]: one for one in watch.reads}
         self.stamps = self.module and stamps_of_running(self.module)
 
     def in_running(self, name: str, value: str) -> str | None:
@@ -59,14 +60,13 @@ class EnvVars:
 
     def look_up(self, key: str, name: str) -> dict[str, Any]:
         module = self.module
-        listed = next((one for one in module.WANTED if one["name"] == name), None) if module else None
+        listed = self.listed.get(name)
         value = listed and module.values.get(name)
         if listed and value is not None:
-            read = next((one for one in self.watch.reads if one["path"].endswith("/data/" + listed["path"])), None)
             return {
                 "source": "vault",
                 "digests": digests_of(key, "env", value),
-                "read": read,
+                "read": self.reads.get(listed["path"]),
                 "delivery": self.in_running(name, value),
             }
         is_skipped = {name, "*"} & set(os.environ.get(SKIP_VARIABLE, "").replace(",", " ").split())

@@ -2,7 +2,7 @@
 Sets the environment variables that plenum.yaml lists under `env_vars`. Airflow 2.6 and later load this module as a
 cluster policy plugin: before any DAG, and before the user's airflow_local_settings.py.
 
-Invariants: it sets only the names in its list. If Vault is unavailable, Airflow does not start.
+Invariants: it sets only the names in its lists, and no reserved one. If Vault or a list is unavailable, Airflow does not start.
 """
 
 from __future__ import annotations
@@ -10,8 +10,10 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import re
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from typing import Any
@@ -28,31 +30,34 @@ from plenum_airflow.secret_parts import texts_to_mask
 
 # Set once a process has the variables, so that its children do not read Vault again.
 DELIVERED = "PLENUM_HAS_ENV_VARS"
-LIST = list_beside(__file__, "env_vars.json").read_bytes()
+# Its children get the names too, in several numbered variables, because the length of each is limited.
+NAMES, NAMES_IN_EACH = "PLENUM_ENV_VARS_", 400
+INSTALLED = list_beside(__file__, "env_vars.json").read_bytes()
 SKIPPED = os.environ.get("PLENUM_SKIP_ENV_VARS", "").replace(",", " ").split()
-# A health check may need these to reach Airflow's database.
-OF_DATABASE_CLIENTS = ("PGPASSWORD", "PGPASSFILE", "PGSSLKEY", "MYSQL_PWD")
+THREADS = 8
 
 
 def open_backend() -> Any:
     return configuration.get_custom_secret_backend(**({} if __version__.startswith("2.") else {"worker_mode": True}))
 
 
-def listed_variables() -> list[dict[str, Any]]:
-    """All pods of a chart have the same list. A team's part is under the folder in which its backend looks first."""
-    listed = json.loads(LIST)
-    folders = getattr(open_backend(), "connections_path", None) if "teams" in listed else None
+def own_source() -> dict[str, Any]:
+    """All pods of a chart have the same file. A team's part is under the folder in which its backend looks first."""
+    installed = json.loads(INSTALLED)
+    folders = getattr(open_backend(), "connections_path", None) if "teams" in installed else None
     folder = folders[0] if isinstance(folders, (list, tuple)) else folders
-    return list(listed.get("teams", {}).get(folder, listed["variables"]))
+    return {**installed.get("teams", {}).get(folder, installed), "reserved": installed["reserved"]}
+
+
+SOURCE = {} if "*" in SKIPPED else own_source()
 
 
 def is_wanted(name: str) -> bool:
-    return name not in SKIPPED and (name in OF_DATABASE_CLIENTS or not is_health_check())
+    return name not in SKIPPED and (not is_health_check() or name in SOURCE.get("forHealthChecks", ()))
 
-
-WANTED = [] if "*" in SKIPPED else [one for one in listed_variables() if is_wanted(one["name"])]
 
 # The probe reads these. `denied` is keyed by path.
+WANTED: list[dict[str, Any]] = []
 values: dict[str, str] = {}
 denied: dict[str, Exception] = {}
 failure: Exception | None = None
@@ -78,24 +83,58 @@ def text_at(value: Any, keys: list[str]) -> str | None:
     return json.dumps(value, separators=(",", ":"), ensure_ascii=False)
 
 
-def read_entries(client: Any) -> dict[str, Any]:
-    # An Airflow without a backend may lack hvac.
-    from plenum_airflow.client import Client, Denied
+def read_list(vault: Any, path: str) -> list[dict[str, Any]]:
+    from plenum_airflow.client import Denied
 
-    vault, entries = client if isinstance(client, Client) else Client(client), {}
-    for path in sorted({one["path"] for one in WANTED}):
+    try:
+        record = with_retries(partial(vault.get_secret, path))
+    except Denied as error:
+        raise Unavailable(str(error)) from None
+    if record is None or record["version"] != 1:
+        raise Unavailable(f"it has no list of names at {path} that this release can read")
+    lines = json.loads(record["json"])["variables"]
+    return [one for one in lines if is_allowed(one["name"])]
+
+
+def is_allowed(name: str) -> bool:
+    if re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", name) and not re.search(SOURCE["reserved"], name.upper()):
+        return True
+    sys.stderr.write(f"plenum: {name!r} is not set, because the name is reserved or invalid\n")
+    return False
+
+
+def read_entries(vault: Any) -> dict[str, Any]:
+    from plenum_airflow.client import Denied
+
+    def read(path: str) -> Any:
         try:
-            entries[path] = with_retries(partial(vault.get_secret, path))
+            return with_retries(partial(vault.get_secret, path))
         except Denied as error:
             denied[path] = error
-    return entries
+            return None
+
+    paths = sorted({one["path"] for one in WANTED})
+    # The first read may have to log in. The threads end here, before Airflow forks.
+    with ThreadPoolExecutor(THREADS) as pool:
+        return dict(zip(paths, [*map(read, paths[:1]), *pool.map(read, paths[1:])]))
+
+
+def want(listed: list[dict[str, Any]]) -> None:
+    WANTED[:] = {one["name"]: one for one in [*SOURCE.get("variables", ()), *listed] if is_wanted(one["name"])}.values()
 
 
 def read_vault() -> bool:
     backend = open_backend()
     if backend is None:
         return False  # Tests turn the backend off, and set their own values.
-    entries = read_entries(backend.vault_client)
+    # An Airflow without a backend may lack hvac.
+    from plenum_airflow.client import Client
+
+    vault = backend.vault_client if isinstance(backend.vault_client, Client) else Client(backend.vault_client)
+    listed = [one for path in SOURCE.get("lists", ()) for one in read_list(vault, path)]
+    want(listed)
+    entries = read_entries(vault)
+    hand_down(listed)
     for one in WANTED:
         name, text = one["name"], text_at(entries.get(one["path"]), one["keys"])
         if text is None or not (one["isFile"] or ("\0" not in text and len(text.encode()) <= 2**16)):
@@ -109,8 +148,19 @@ def read_vault() -> bool:
     return True
 
 
+def hand_down(listed: list[dict[str, Any]]) -> None:
+    items = [f"{one['name']}:{one['isFile']:d}:{one['isSecret']:d}" for one in listed]
+    for name in [name for name in os.environ if name.startswith(NAMES)]:
+        del os.environ[name]
+    for start in range(0, len(items), NAMES_IN_EACH):
+        os.environ[f"{NAMES}{start}"] = " ".join(items[start : start + NAMES_IN_EACH])
+
+
 def read_inherited() -> bool:
     """Returns False if a file is gone or belongs to another user."""
+    items = [item.split(":") for name, text in os.environ.items() if name.startswith(NAMES) for item in text.split()]
+    listed = [{"name": name, "isFile": file == "1", "isSecret": secret == "1"} for name, file, secret in items]
+    want(listed if "lists" in SOURCE else [])
     for one in WANTED:
         text = os.environ.get(one["name"])
         if text is not None and one["isFile"]:
@@ -155,7 +205,7 @@ def leave_cause(text: str) -> None:
 
 def start() -> None:
     global failure
-    mark = hashlib.sha256(LIST).hexdigest()
+    mark = hashlib.sha256(INSTALLED).hexdigest()
     if os.environ.get(DELIVERED) != mark or not read_inherited():
         values.clear()
         key_files.forget()
@@ -166,13 +216,11 @@ def start() -> None:
             failure = error
             # The text of any other error may quote a response.
             why = error if isinstance(error, Unavailable) else type(error).__name__
-            text = (
-                f"plenum: cannot read {', '.join(one['name'] for one in WANTED)} from Vault: {why}. Run plenum verify"
-            )
+            cause = f"plenum: cannot read env_vars from Vault: {why}"
             if os.environ.get("PLENUM_NO_WAIT") != "1":
-                leave_cause(f"plenum: cannot read env_vars from Vault: {why}")
-                raise SystemExit(text) from None
-            sys.stderr.write(text + "\n")
+                leave_cause(cause)
+                raise SystemExit(f"{cause}. Run plenum verify") from None
+            sys.stderr.write(f"{cause}. Run plenum verify\n")
             return
         os.environ[DELIVERED] = mark
     stamp.leave_stamp(__name__, __file__, values)
@@ -191,5 +239,5 @@ def start() -> None:
     settings.configure_action_logging = configure_and_prepare
 
 
-if WANTED:
+if SOURCE.get("forHealthChecks") if is_health_check() else SOURCE.get("lists") or SOURCE.get("variables"):
     start()

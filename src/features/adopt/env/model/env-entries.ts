@@ -1,7 +1,6 @@
 /** Chooses the entry and field for each secret that moves out of Airflow's environment. Pure. */
 import { groupBy } from '../../../../base/collections/groups.ts'
 import { type Json, type Sensitive, sensitive } from '../../../../base/sensitive/index.ts'
-import { envSecretChooser } from '../../../../hub/env-secret.ts'
 import { splitFieldPath } from '../../../../hub/field-path.ts'
 import { type DeclaredEntry, flattenData, type Hub } from '../../../../hub/index.ts'
 import type { Store } from '../../../../sources/clean-up/index.ts'
@@ -11,6 +10,7 @@ import { type EnvMove, recipientsOf } from '../../model/env-moves.ts'
 import { environmentName } from '../../../../airflow/index.ts'
 import type { EnvVar } from '../../../../hub/hub.ts'
 import { isForAirflow } from '../../../../hub/env-vars.ts'
+import { envNameOf, envVarIdChooser, externalLine, isEnvVarEntry } from '../../../../hub/env-var-entry.ts'
 
 export interface Field extends Pick<DeclaredEntry, 'kind' | 'id' | 'project'> {
   /** A field of a secret, or a dotted field of a connection. */
@@ -21,6 +21,8 @@ export interface PlacedMove extends EnvMove {
   readonly at: Field
   /** Whether plenum.yaml already lists the variable or option. */
   readonly isListed: boolean
+  /** The other variable whose entry has the value, if any. */
+  readonly sameAs?: string | undefined
 }
 
 export interface Placing {
@@ -91,8 +93,9 @@ export function placeMoves(
     ),
   )
   // Keys first, because an option can read only a field called `value`. Then Airflow's variables, so that
-  // they never use the containers' secret.
+  // they never use an entry from the containers' folder.
   const rank = (move: EnvMove): number => Number(move.option === undefined) + Number(!isForAirflow(move))
+  const owners = new Map<string, string>()
   const placed = moves
     .toSorted((a, b) => rank(a) - rank(b))
     .map((move): PlacedMove => {
@@ -108,7 +111,9 @@ export function placeMoves(
       )
       const at = listed ?? twin?.at ?? newField(move, placing, known)
       known.push({ at, text, names: [move.name] })
-      return { ...move, at, isListed: listed !== undefined }
+      const sameAs = twin && !listed && isEnvVarEntry(at) ? (owners.get(at.id) ?? envNameOf(hub.entries.find(({ id }) => id === at.id) ?? at)) : undefined
+      if (twin === undefined && listed === undefined) owners.set(at.id, move.name)
+      return { ...move, at, isListed: listed !== undefined, sameAs }
     })
   const toWrite = placed.filter(
     ({ at, value }) => at.kind === 'secret' && storedText(vault, at)?.reveal() !== value.reveal(),
@@ -124,7 +129,7 @@ export function placeMoves(
       metadata: {},
       origins: [],
       notes: [],
-      addsFields: true,
+      ...(isEnvVarEntry(own[0].at) ? { envVar: own[0].sameAs ?? own[0].name } : { addsFields: true }),
     }),
   )
   return { placed, entries }
@@ -134,16 +139,15 @@ function isVariableOf({ name }: EnvMove, { kind, id }: Field): boolean {
   return kind === 'variable' && objectOfName(name)?.id === id.toLowerCase()
 }
 
-/** Never mixes what Airflow gets with what it does not, because its role can read all of a secret or none of it. */
 function newField(
   move: EnvMove,
   { hub, projectOf, holding }: Placing,
   known: readonly { readonly at: Field }[],
 ): Field {
-  const { name, option } = move
+  const { option } = move
   const project = option === undefined ? projectOf(move) : holding
   if (option === undefined)
-    return { kind: 'secret', id: `${project}/${envSecretChooser(hub.entries)(project, move)}`, project, field: name }
+    return { kind: 'secret', id: envVarIdChooser(hub.entries)(project, move), project, field: 'value' }
   const stem = `${project}/${option.replace(/.*\./, '')}`
   const isTaken = (id: string): boolean =>
     hub.entries.some((one) => one.id === id) || known.some(({ at }) => at.id === id)
@@ -153,12 +157,13 @@ function newField(
 }
 
 /** Returns the item for `env_vars` in plenum.yaml. */
-export function listItem({ name, at, keyFile, to }: PlacedMove): Json {
+export function listItem({ name, at, keyFile, to, sameAs }: PlacedMove): Json {
   const { kind, id, project, field } = at
+  const how = { ...(keyFile !== undefined && { as: 'file' as const }), ...(to !== undefined && { to }) }
+  if (isEnvVarEntry(at)) return (sameAs === undefined ? externalLine(id, name, how) : { env_var: sameAs, ...how }) as Json
   return {
     [kind]: kind === 'secret' ? id.slice(project.length + 1) : id,
     ...(field !== (kind === 'secret' ? name : 'value') && { field }),
-    ...(keyFile !== undefined && { as: 'file' }),
-    ...(to !== undefined && { to }),
+    ...how,
   }
 }
