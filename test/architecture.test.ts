@@ -82,7 +82,7 @@ const TABLE = parseTable({
   'sources/read/vault': 'airflow hub sources/read vault',
   'core/access': 'hub server/logical server/policy',
   'core/admin': 'airflow core/apply core/credentials core/plan core/runtime hub vault',
-  'core/apply': 'core/plan core/records core/store hub vault node:path zod',
+  'core/apply': 'core/env-files core/plan core/records core/store hub vault node:path node:util zod',
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups':
     'base/system core/records core/runtime hub server server/barrier server/snapshot vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:util node:zlib aws4fetch zod',
@@ -92,9 +92,9 @@ const TABLE = parseTable({
     'airflow base/system core/apply core/audit-log core/backups core/cluster core/env-files core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/docker': 'base/system hub vault node:crypto node:fs node:path zod',
   'core/entries':
-    'airflow base/system core/apply core/kubernetes core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
+    'airflow base/system core/apply core/env-files core/kubernetes core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
-  'core/env-files': 'airflow hub vault',
+  'core/env-files': 'airflow core/plan hub vault',
   'core/health':
     'airflow airflow/detect base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/incidents core/kubernetes core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
@@ -102,13 +102,13 @@ const TABLE = parseTable({
   'core/incidents':
     'airflow airflow/detect core/access core/admin core/apply core/backups core/credentials core/entries core/records core/replaced core/rotation core/runtime hub vault node:crypto zod',
   'core/kubernetes':
-    'airflow airflow/db base/system core/admin core/apply core/credentials core/env-files core/runtime hub sources/dags sources/read vault node:crypto node:fs node:path node:zlib fflate yaml zod',
+    'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub sources/dags sources/read vault node:crypto node:fs node:path node:zlib fflate yaml zod',
   'core/lease': 'base/system core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
   'core/people': 'core/admin core/apply core/backups core/credentials core/records core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/probe': 'airflow base/system core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/credentials core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/verify core/workloads hub vault node:crypto node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/credentials core/env-files core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/verify core/workloads hub vault node:crypto node:path zod',
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':

@@ -42,6 +42,7 @@ const EXCEPTIONS = {
     'only passed to the store, for its filler versions',
   ],
   'src/features/upgrade/compose/replicate.ts': ['putSettings', "copies an entry's settings with its history"],
+  'src/features/upgrade/env-vars/entries.ts': ['deleteVersions', 'deletes every earlier version of a split secret'],
   'src/features/access/last-review.ts': ['writeSecret', 'the record of the last access review is not an entry'],
   'src/core/health/published.ts': ['writeSecret', 'the published status is a generated record, not an entry'],
   'src/core/rotation/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],

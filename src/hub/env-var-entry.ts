@@ -29,7 +29,8 @@ export function envVarIdChooser(
   return (project, { name, to }) => {
     for (let count = 1; ; count += 1) {
       const stored = count === 1 ? name : `${name}.${count}`
-      if (ENV_FOLDERS.every((folder) => !taken.has(`${project}/${folder}/${stored}`))) return envVarId(project, stored, { to })
+      if (ENV_FOLDERS.every((folder) => !taken.has(`${project}/${folder}/${stored}`)))
+        return envVarId(project, stored, { to })
     }
   }
 }
@@ -38,7 +39,12 @@ export function envVarIdChooser(
 export function externalLine(id: string, name: string, how: WrittenDelivery = {}): WrittenEnvVar {
   const [, folder, stored] = id.split('/')
   // Without its services, a variable that Airflow must not get is left to `plenum exec`.
-  return { external: true, ...(folder !== ENV_FOLDERS[0] && { to: [] }), ...how, ...(stored !== name && { vault_name: stored }) }
+  return {
+    external: true,
+    ...(folder !== ENV_FOLDERS[0] && { to: [] }),
+    ...how,
+    ...(stored !== name && { vault_name: stored }),
+  }
 }
 
 /** Returns the name in Vault of a variable's entry, or undefined for any other entry. */
@@ -61,6 +67,12 @@ export function envNameOf(
 }
 
 /** Whether the variable takes its value from an entry that is declared elsewhere. */
-export function isPointer({ name, entry }: { readonly name: string; readonly entry: Parameters<typeof ownEnvVar>[0] }): boolean {
+export function isPointer({
+  name,
+  entry,
+}: {
+  readonly name: string
+  readonly entry: Parameters<typeof ownEnvVar>[0]
+}): boolean {
   return ownEnvVar(entry)?.name !== name
 }

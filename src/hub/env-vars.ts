@@ -73,7 +73,9 @@ export function containerEnvsOf(hub: Hub): ContainerEnv[] {
       project,
       service,
       file: envFileName(project, service),
-      variables: listed.filter(({ to }) => to?.includes(service)).map((one) => ({ ...one, name: one.alias ?? one.name })),
+      variables: listed
+        .filter(({ to }) => to?.includes(service))
+        .map((one) => ({ ...one, name: one.alias ?? one.name })),
     }))
   })
 }

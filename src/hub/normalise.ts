@@ -13,11 +13,10 @@ import type { AgentRule } from './schema/agent-schema.ts'
 import { URI_FIELD } from './connection-uri.ts'
 import type { HubDocument } from './document.ts'
 import { joinFieldPath } from './field-path.ts'
-import type { DeclaredEntry, Hub, Project, Reference, VaultAuth, VaultTarget } from './hub.ts'
+import type { DeclaredEntry, Hub, Project, Reference } from './hub.ts'
 import { type Layout, objectPath, pathsOfObject, projectFolder, vaultNameOf } from './layout.ts'
 import type { Complaint, DocPath } from './messages.ts'
 import { overridesLocation } from './overrides.ts'
-import { platformLogin, teamLogins } from './access/platform-login.ts'
 import { parsePort } from './port.ts'
 import { readEnvVars, withEnvVars, declaredEnvId, sourceOf } from './read-env-vars.ts'
 import { readRenames } from './read-renames.ts'
@@ -33,19 +32,13 @@ import {
   readValue,
   type ValueContext,
 } from './value.ts'
-import type {
-  WrittenAuth,
-  WrittenConnection,
-  WrittenCredential,
-  WrittenHub,
-  WrittenSecret,
-  WrittenVaultTarget,
-} from './written.ts'
+import type { WrittenConnection, WrittenHub, WrittenSecret } from './written.ts'
 import { locationUnder, prefixOf, translatePath } from './prefix.ts'
 import { parseShapeComment } from './edit/shape-comment.ts'
 import { containersOf } from './env-vars.ts'
 import { ENV_FOLDERS } from './env-var-entry.ts'
 import type { WrittenEnvVar } from './schema/env-vars-schema.ts'
+import { remoteTarget } from './read-target.ts'
 
 export interface DraftField {
   readonly name: string
@@ -86,7 +79,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
             ? ({ kind: 'embedded', ...(listen !== undefined && { containers: true }) } as const)
             : vault === 'service'
               ? ({ kind: 'service', containers: true } as const)
-              : { ...remote(name, vault, folder), ...(old && { keepsOldValues: true }) }),
+              : { ...remoteTarget(name, vault, folder), ...(old && { keepsOldValues: true }) }),
           ...(containers && { containers }),
           ...(agent && { agent: needsNoPorts(name, agent) ? { ...agent, ports: {} } : agent }),
           ...(maintenance && { maintenance }),
@@ -196,7 +189,9 @@ class EntryReader {
   }
 
   read({ projects, teams }: WrittenHub): DraftEntry[] {
-    for (const [project, { connections = {}, variables = {}, secrets = {}, env_vars: envVars = {} }] of Object.entries(projects)) {
+    for (const [project, { connections = {}, variables = {}, secrets = {}, env_vars: envVars = {} }] of Object.entries(
+      projects,
+    )) {
       const at = (section: string, id: string): DocPath => ['projects', project, section, id]
       for (const [id, one] of Object.entries(connections)) this.#connection(project, id, one, at('connections', id))
       for (const [key, one] of Object.entries(variables))
@@ -270,7 +265,13 @@ class EntryReader {
     if (written.external !== true && Object.keys(source).length > 0) this.#field('value', source, 'text', path, fields)
     // An apply moves the entry when Airflow joins or leaves its `to`.
     const formerIds = ENV_FOLDERS.flatMap((other) => (other === folder ? [] : `${project}/${other}/${stored}`))
-    const declared = { kind: 'secret', id, project, path: `${projectFolder(this.#hub, project)}/${folder}/${stored}`, formerIds } as const
+    const declared = {
+      kind: 'secret',
+      id,
+      project,
+      path: `${projectFolder(this.#hub, project)}/${folder}/${stored}`,
+      formerIds,
+    } as const
     this.#add(declared, written.external === true, fields, path, written.rotate)
   }
 
@@ -433,54 +434,6 @@ function skipScanIfExplicit(field: DraftField, isExplicit: true | undefined): Dr
 function variableField(literal: Json, path: DocPath): DraftField {
   const value = typeof literal === 'string' ? literal : JSON.stringify(literal)
   return { name: 'value', reference: { kind: 'literal', value }, path, literal }
-}
-
-function remote(environment: string, written: WrittenVaultTarget, folder: string): VaultTarget {
-  const pipelines = [
-    ...(written.pipeline === undefined ? [] : [{ ...written.pipeline, environment }]),
-    ...Object.entries(written.team_pipelines ?? {}).map(([project, one]) => ({ ...one, environment, project })),
-  ]
-  const inFolder = (path: string | undefined): string | undefined =>
-    path === undefined ? undefined : resolve(folder, path)
-  return {
-    kind: 'remote',
-    address: withoutSlash(written.address),
-    otherAddresses: (written.other_addresses ?? []).map(withoutSlash),
-    airflowAddress: written.airflow_address === undefined ? undefined : withoutSlash(written.airflow_address),
-    airflowCredentialsDir: written.airflow_credentials_dir,
-    namespace: written.namespace,
-    ...(written.prefix !== undefined && { prefix: written.prefix }),
-    caCert: inFolder(written.ca_cert),
-    clientCert: inFolder(written.client_cert),
-    clientKey: inFolder(written.client_key),
-    auth: authOf(written.auth, folder),
-    ...(written.confined && { confined: true }),
-    airflowAuth:
-      written.airflow_auth === 'external'
-        ? { kind: 'external' }
-        : written.airflow_auth && platformLogin(written.airflow_auth),
-    teamAuth: written.team_auth && teamLogins(written.team_auth),
-    ...(pipelines.length === 0 ? {} : { pipelines }),
-  }
-}
-
-function withoutSlash(address: string): string {
-  return address.replace(/\/+$/, '')
-}
-
-/**
- * Converts the `auth` settings. `rules/environments.ts` rejects an empty `auth`, or one with both token and approle.
- */
-function authOf(written: WrittenAuth | undefined, folder: string): VaultAuth {
-  if (written?.token !== undefined) return { kind: 'token', token: credential(written.token, folder) }
-  if (written?.approle === undefined) return { kind: 'ambient' }
-  const { mount, role_id: roleId, secret_id: secretId } = written.approle
-  return { kind: 'approle', mount, roleId: credential(roleId, folder), secretId: credential(secretId, folder) }
-}
-
-function credential(written: WrittenCredential, folder: string): Reference {
-  const reading = readValue(written, 'credential', folder)
-  return reading.kind === 'reference' ? reading.reference : { kind: 'literal', value: written }
 }
 
 function airflowOf({

@@ -40,7 +40,12 @@ export function readEnvVars(
 ): Map<DeclaredEntry, EnvVar[]> {
   const result = new Map<DeclaredEntry, EnvVar[]>()
   const listed = Object.entries(projects).flatMap(([project, { env_vars: own = {} }]) =>
-    Object.entries(own).map(([name, written]) => ({ project, name, written, id: declaredEnvId(project, name, written) })),
+    Object.entries(own).map(([name, written]) => ({
+      project,
+      name,
+      written,
+      id: declaredEnvId(project, name, written),
+    })),
   )
   if (listed.length === 0) return result
   const entries = new Map(hub.entries.map((one) => [`${one.project} ${one.kind}:${one.id}`, one]))
@@ -96,7 +101,8 @@ function problemOfSource(written: WrittenEnvVar): Complaint | undefined {
   const isMixed = sources.length > (pointers.length > 0 ? 0 : written.external ? 1 : Infinity)
   if (pointers.length > 1 || pointers.length + sources.length === 0 || isMixed)
     return complaint('expected exactly one source of the value', 'for example { external: true } or { generate: {} }')
-  if (pointers.length === 0 && written.field !== undefined) return complaint('this variable has no fields', 'remove `field`')
+  if (pointers.length === 0 && written.field !== undefined)
+    return complaint('this variable has no fields', 'remove `field`')
   if (pointers.length > 0 && (written.rotate ?? written.vault_name) !== undefined)
     return complaint('`rotate` and `vault_name` belong to the entry that has the value')
   if (!/^\w[\w.-]{0,199}$/.test(written.vault_name ?? '_'))
@@ -145,7 +151,8 @@ function problemOfContainers(one: WrittenEnvVar, { airflow }: Hub): Complaint | 
 function problemOf(one: EnvVar, { kind, id, path, external, fields }: DeclaredEntry): Complaint | undefined {
   const { name, field } = one
   const names = [name, one.alias ?? name]
-  if (!names.every((each) => ENV_NAME.test(each))) return complaint('invalid variable name', 'use letters, digits and underscores')
+  if (!names.every((each) => ENV_NAME.test(each)))
+    return complaint('invalid variable name', 'use letters, digits and underscores')
   if (names.some(isReservedName))
     return complaint(
       'this variable is reserved, because it affects which code a program runs or which servers it trusts',
@@ -163,7 +170,8 @@ function problemOf(one: EnvVar, { kind, id, path, external, fields }: DeclaredEn
   if (kind === 'connection' && field !== WHOLE_URL && !CONNECTION_FIELD.test(field))
     return complaint('invalid field', 'use host, port, schema, login, password or extra.NAME, or no field for a URL')
   if (kind === 'variable' && field !== 'value') return complaint('a variable has no fields', 'remove `field`')
-  if (isEnvVarEntry({ kind, id }) && field !== 'value') return complaint('this variable has no fields', 'remove `field`')
+  if (isEnvVarEntry({ kind, id }) && field !== 'value')
+    return complaint('this variable has no fields', 'remove `field`')
   if (kind === 'secret' && !external && !isEnvVarEntry({ kind, id }) && !fields.has(field))
     return complaint(`the secret has no field ${splitFieldPath(field).join('.')}`, 'declare the field, or set `field`')
   return undefined

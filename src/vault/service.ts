@@ -180,7 +180,9 @@ export async function readServiceFields(
     const wanted = byPath.get(secretPath) ?? []
     if (read.kind !== 'found' && wanted.length > 0 && wanted.every(mayLack)) return []
     const [first] = own.includes(secretPath) ? [] : wanted
-    const advice = first ? `set it with ${plenum(`set ${first.name}`)}` : `run ${plenum('plan')} to see what is missing from Vault`
+    const advice = first
+      ? `set it with ${plenum(`set ${first.name}`)}`
+      : `run ${plenum('plan')} to see what is missing from Vault`
     if (read.kind !== 'found') throw lacks(`is ${read.kind}; ${advice}`)
     const isOwn = own.includes(secretPath)
     const secret = secretPath.startsWith(`${path}/`) ? secretPath.slice(path.length + 1) : secretPath

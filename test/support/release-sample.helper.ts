@@ -24,10 +24,10 @@ export interface Sample extends Place {
  * Puts a release's hub and home folder into a new place, as if that release had run there. Stops the hub's servers after
  * the test. The test file needs `usePlaces`.
  */
-export async function unpackRelease(version: string): Promise<Sample> {
+export async function unpackRelease(version: string, folder: string = join(SAMPLES, version)): Promise<Sample> {
   const place = newPlace()
   const { hub, home } = place
-  const input = zstdDecompressSync(readFileSync(join(SAMPLES, version, 'home.tar.zst')))
+  const input = zstdDecompressSync(readFileSync(join(folder, 'home.tar.zst')))
   execFileSync('tar', ['-xpf', '-', '--no-same-owner', '-C', home], { input })
   rmSync(hub, { recursive: true })
   renameSync(join(home, basename(MADE_IN)), hub)

@@ -118,7 +118,11 @@ export function titleOf(entry: Pick<Entry, 'kind' | 'id' | 'declared'>): string 
 }
 
 export function kindOf(entry: Pick<Entry, 'kind' | 'id'>): string {
-  return envNameOf(entry) === undefined ? (entry.kind === 'secret' ? 'service secret' : entry.kind) : 'environment variable'
+  return envNameOf(entry) === undefined
+    ? entry.kind === 'secret'
+      ? 'service secret'
+      : entry.kind
+    : 'environment variable'
 }
 
 /**

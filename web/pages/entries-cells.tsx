@@ -50,11 +50,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           disabled={!onSelect}
           onChange={onSelect}
         />
-        <a
-          data-row
-          href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)}
-          title={name ?? entry.id}
-        >
+        <a data-row href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)} title={name ?? entry.id}>
           {name ?? nameOf(entry)}
         </a>
         {sharing && (
@@ -85,7 +81,10 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           <span role="cell" class="host" title={host}>
             {host}
           </span>
-          <Usage item={(variable ? isForAirflow(variable) : entry.kind !== 'secret') ? item : undefined} usage={usage} />
+          <Usage
+            item={(variable ? isForAirflow(variable) : entry.kind !== 'secret') ? item : undefined}
+            usage={usage}
+          />
           <span role="cell" class={`rotation ${rotation ? (rotation.tone ?? '') : 'quiet'}`} title={rotation?.detail}>
             {rotation?.text ?? (item?.entry.declared?.rotate && 'unknown')}
           </span>

@@ -10,7 +10,19 @@ import { formOf } from '../../src/airflow/connection-types.ts'
 import { plural } from '../../src/base/text/plural.ts'
 import { type ConnectionSummary, OMISSION_MARKER } from '../../src/hub/connection-summary.ts'
 import { addressOf, setParameter } from '../address.ts'
-import { type Attention, attentionOf, declaredType, editedIn, isDefinedInConfig, isEditable, type Kind, nameOf, nameProblem, kindOf, titleOf } from '../model/entry.ts'
+import {
+  type Attention,
+  attentionOf,
+  declaredType,
+  editedIn,
+  isDefinedInConfig,
+  isEditable,
+  type Kind,
+  nameOf,
+  nameProblem,
+  kindOf,
+  titleOf,
+} from '../model/entry.ts'
 import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'
 import { isUri, rowsOf } from '../model/form.ts'
 import { type Indexed, indexedVersion, summaryOf } from '../model/published.ts'
@@ -98,7 +110,12 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
 
   const isThere = history?.state === 'there'
   const variable = entry.declared ? undefined : storedEnvName(entry)?.split('.')[0]
-  const badName = history || entry.declared ? undefined : variable ? envVarNameProblem(variable) : nameProblem(entry.kind, nameOf(entry))
+  const badName =
+    history || entry.declared
+      ? undefined
+      : variable
+        ? envVarNameProblem(variable)
+        : nameProblem(entry.kind, nameOf(entry))
   const mayRead = may('read', kv('data', entry.path))
   const isOwn = entry.sharedBy === undefined
   const mayWrite =

@@ -20,7 +20,8 @@ export function EnvVarList({ variables, names }: { variables: readonly EnvVar[];
         <p key={one.name}>
           <code>{one.name}</code>{' '}
           <span class="quiet">
-            {one.field !== one.name && one.field !== 'value' && `from the field ${one.field}`} {one.isFile && '(as a file)'}
+            {one.field !== one.name && one.field !== 'value' && `from the field ${one.field}`}{' '}
+            {one.isFile && '(as a file)'}
           </span>{' '}
           {!hasField(names, one) && <span class="warn">(no value)</span>}
         </p>

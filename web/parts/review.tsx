@@ -99,7 +99,9 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
       <Pending of={checked} />
       {edit && 'files' in edit && edit.files.length > 0 && (
         <EnvVarMasks
-          entries={due.filter(isNew).flatMap(({ seen: { entry } }) => (isEnvVarEntry(entry) && !entry.declared ? entry : []))}
+          entries={due
+            .filter(isNew)
+            .flatMap(({ seen: { entry } }) => (isEnvVarEntry(entry) && !entry.declared ? entry : []))}
           settings={settings}
           onSettings={setSettings}
         />
@@ -112,11 +114,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
         <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
         {due.length > 0 && (
           <Button look="main" isBusy={isBusy} onClick={() => run(save)}>
-            {isPartial
-              ? 'Retry the rest'
-              : writes.length === 1
-                ? due[0]?.action
-                : `${verb} ${entryCount(due.length)}`}
+            {isPartial ? 'Retry the rest' : writes.length === 1 ? due[0]?.action : `${verb} ${entryCount(due.length)}`}
           </Button>
         )}
       </div>

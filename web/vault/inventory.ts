@@ -407,7 +407,6 @@ function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalog
     .map(({ item }) => item)
 }
 
-
 /** Returns whether `complete` has anything to fetch for this item. */
 export function isUnconfirmed(item: Item): boolean {
   return isIncomplete(item) || item.asOf !== undefined

@@ -89,7 +89,6 @@ export function isWritten({ steps }: Write): boolean {
   return steps[0]?.isDone === true
 }
 
-
 /** Executes writes and returns the error of each one that failed. Calling it again resumes from the failed steps. */
 export async function executeWrites(writes: readonly Write[]): Promise<Map<Write, unknown>> {
   const failures = new Map<Write, unknown>()

@@ -4,7 +4,7 @@ export const HOSTS = {
     happened: 'the input of `join` is not a complete invitation for that command',
     fix: 'pipe the output of the matching `invite` command into `join`',
   },
-  'env-vars-unpublished': {
+  'hub-unpublished': {
     happened: 'Vault lacks the list of the names under `env_vars`, or the role may not read it',
     fix: 'run `plenum apply`',
   },

@@ -108,7 +108,7 @@ export const HUB = {
   },
   'hub-env-var': {
     happened:
-      "an item of [`env_vars`](plenum-yaml.md#env_vars) is invalid: the name is reserved or listed twice, or it does not point to a field of one of the project's entries",
+      "an item of [`env_vars`](plenum-yaml.md#env_vars) is invalid: the name is reserved or listed twice, it has no source, or it does not point to one of the project's entries",
     fix: 'for example, write `API_TOKEN: { external: true }` or `DBT_PASSWORD: { connection: warehouse, field: password }`',
   },
   'hub-option': {

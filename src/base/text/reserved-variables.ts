@@ -22,7 +22,9 @@ const RESERVED_IF_LISTED = [
 ]
 
 /** Matches the upper-case form of a name. Airflow's module gets its source, so it must suit Python too. */
-export const RESERVED_NAMES: RegExp = new RegExp([...RESERVED, ...RESERVED_IF_LISTED].map(({ source }) => source).join('|'))
+export const RESERVED_NAMES: RegExp = new RegExp(
+  [...RESERVED, ...RESERVED_IF_LISTED].map(({ source }) => source).join('|'),
+)
 
 /** Checks a name of the form `SECRET_FIELD`. It has an underscore, so it can never be PATH, HOME or PYTHONPATH. */
 export function isReservedDerivedName(name: string): boolean {

@@ -21,7 +21,7 @@ import { caCopy } from './ca-copies.ts'
 import { writeClientFiles } from './client-file.ts'
 import { readRoleFolder } from './read-role-folder.ts'
 import { filesOfRole } from './role-folder.ts'
-import { canReadLists } from '../records/env-var-lists.ts'
+import { canReadLists } from '../apply/env-var-lists.ts'
 
 export interface WrittenReaderFiles {
   readonly credentials: IssuedCredentials

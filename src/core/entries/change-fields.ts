@@ -192,7 +192,11 @@ export async function changeFields(
         ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await twinsNotChanged(session, entry, after, changed)),
-        ...restartNotes(session, entry.declared, content === undefined || variable !== undefined || isEnvVarEntry(entry) ? [] : changed),
+        ...restartNotes(
+          session,
+          entry.declared,
+          content === undefined || variable !== undefined || isEnvVarEntry(entry) ? [] : changed,
+        ),
         ...staleVariableNotes(session, edits, entry, [...places.keys()]),
         ...overwrittenValueNotes(session, entry, before, [...places.keys()]),
         ...dependentFieldNotes(session, edits.result(), entry, changed),

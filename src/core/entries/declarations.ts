@@ -46,12 +46,19 @@ export function writtenPlaces(open: OpenHub, edits: FileEdits, declared: Declare
  * Declares an entry as `external`, meaning that its values exist only in Vault. Used by `plenum add` and the web UI.
  * @throws {CommandError}
  */
-export function declareExternal(open: OpenHub, edits: FileEdits, entry: Named & { readonly isSetting?: boolean | undefined }): void {
+export function declareExternal(
+  open: OpenHub,
+  edits: FileEdits,
+  entry: Named & { readonly isSetting?: boolean | undefined },
+): void {
   const { file, keys } = declarationPath(open.hub, entry)
   const name = storedEnvName(entry)
-  const written = name === undefined ? { external: true } : externalLine(entry.id, name, entry.isSetting ? { setting: true } : {})
+  const written =
+    name === undefined ? { external: true } : externalLine(entry.id, name, entry.isSetting ? { setting: true } : {})
   if (name !== undefined && writtenAt(edits.text(file), keys) !== undefined)
-    throw new CommandError('entry-exists', `another environment variable is called ${name}`, { hint: 'rename that one first' })
+    throw new CommandError('entry-exists', `another environment variable is called ${name}`, {
+      hint: 'rename that one first',
+    })
   edits.edit(file, (text) => setValue(text, keys, written as Json))
 }
 

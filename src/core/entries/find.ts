@@ -3,7 +3,15 @@ import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/
 import { listEnvVars, isEnvVarLike, splitEnvVarName, type ListedEnvVar, ENV_PREFIX } from '../../hub/env-var-name.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { entryName, objectPath, optionKey, restoreHint, teamFolders, type DeclaredEntry, type Hub } from '../../hub/index.ts'
+import {
+  entryName,
+  objectPath,
+  optionKey,
+  restoreHint,
+  teamFolders,
+  type DeclaredEntry,
+  type Hub,
+} from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readMounts, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Job } from '../runtime/connect.ts'
@@ -120,7 +128,10 @@ export async function unknownEntryError(session: Session, name: string): Promise
     })
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
   const { id } = parseName(name)
-  const ids = [...known.map((one) => envNameOf(one) ?? one.id), ...listEnvVars(session.hub.entries).map((one) => one.name)]
+  const ids = [
+    ...known.map((one) => envNameOf(one) ?? one.id),
+    ...listEnvVars(session.hub.entries).map((one) => one.name),
+  ]
   const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
   return new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {
     hint: nearest === undefined ? `run ${plenum('list')} to see all entries` : `did you mean ${visible(nearest)}?`,
@@ -158,7 +169,9 @@ async function unlistedVariable(session: Session, given: string): Promise<Entry 
     .filter((one) => one.name === (project ?? one.name))
     .flatMap((one) => ENV_FOLDERS.map((folder) => `${one.name}/${folder}/${name}`))
     .filter((id) => entriesWithId(hub, id).length === 0)
-  const found = (await mapBounded(ids, client.pace, async (id) => (await undeclaredNamed(session, ['secret'], id)) ?? [])).flat()
+  const found = (
+    await mapBounded(ids, client.pace, async (id) => (await undeclaredNamed(session, ['secret'], id)) ?? [])
+  ).flat()
   return requireUnambiguous(found.filter(({ stored }) => isLive(stored))) ?? found[0]
 }
 
@@ -218,7 +231,13 @@ export function entryMissingError(session: Session, entry: Entry): CommandError 
   const { kind, stored, declared } = entry
   const name = nameOf(session, entry)
   const writer =
-    declared?.external === false ? 'apply' : isEnvVarEntry(entry) ? `set ${name}` : kind === 'secret' ? `set ${name} FIELD` : `add ${kind} ${entry.id}`
+    declared?.external === false
+      ? 'apply'
+      : isEnvVarEntry(entry)
+        ? `set ${name}`
+        : kind === 'secret'
+          ? `set ${name} FIELD`
+          : `add ${kind} ${entry.id}`
   const isDeleted = stored?.versions.at(-1)?.destroyed === false
   return new CommandError(
     'entry-missing',

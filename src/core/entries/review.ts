@@ -45,7 +45,7 @@ import { publishName } from './publish-name.ts'
 import { envNameOf, isEnvVarEntry } from '../../hub/env-var-entry.ts'
 import { restartNotes } from './restart-notes.ts'
 import { declarationIn } from './sources.ts'
-import { requireSplit } from '../reconcile/unsplit.ts'
+import { requireSplit } from '../apply/unsplit.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -165,8 +165,14 @@ export async function propose(
     }
     const names = [summary.envVar ?? [], summary.newId ?? []].flat()
     const list = async (): Promise<void> =>
-      void waiting.push(...(await publishName(session, { hub, project: entry.project, names, isEdited: edits.changesDeclarations })))
-    for (const step of [...finish(version), ...(edits.changesDeclarations ? [publish] : []), ...(summary.envVar ? [list] : [])]) {
+      void waiting.push(
+        ...(await publishName(session, { hub, project: entry.project, names, isEdited: edits.changesDeclarations })),
+      )
+    for (const step of [
+      ...finish(version),
+      ...(edits.changesDeclarations ? [publish] : []),
+      ...(summary.envVar ? [list] : []),
+    ]) {
       try {
         await step()
       } catch (error) {

@@ -5,7 +5,7 @@ import { type ContainerEnv, containerEnvsOf } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
 import { type ListedVariable, textAtKeys } from '../../vault/listed-variables.ts'
-import { listedVariable } from '../../hub/formats/env-var-list.ts'
+import { listedVariable } from './list-lines.ts'
 import { ENV_LINES, fitsFormat } from './env-text.ts'
 
 export type ListedEnv = ContainerEnv<ListedVariable>
@@ -33,7 +33,11 @@ export async function readContainerEnv(
 ): Promise<EnvContent> {
   const paths = [...new Set(variables.map(({ path }) => path))]
   const reads = new Map(
-    await mapBounded(paths, client.pace, async (path) => [path, await readSecret(client, mount, path, { exactNumbers: true, signal })] as const),
+    await mapBounded(
+      paths,
+      client.pace,
+      async (path) => [path, await readSecret(client, mount, path, { exactNumbers: true, signal })] as const,
+    ),
   )
   const values = new Map<string, Sensitive<string>>()
   const problems: string[] = []

@@ -4,7 +4,7 @@ import { type Hub, projectFolder, type RolePurpose } from '../../hub/index.ts'
 import type { ListedVariable } from '../../vault/listed-variables.ts'
 import type { ServiceFile } from '../../vault/service-folder.ts'
 import { servedSecrets } from '../../hub/rotation-admins.ts'
-import { listedVariable } from '../../hub/formats/env-var-list.ts'
+import { listedVariable } from './list-lines.ts'
 import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
 
 export function listedVariables(hub: Hub, purpose: RolePurpose): ListedVariable[] {
@@ -16,10 +16,12 @@ export function declaredSecrets(
   project: string,
 ): Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary' | 'envVars'> {
   const path = projectFolder(hub, project)
-  const secrets = servedSecrets(hub, project).filter((entry) => !isEnvVarEntry(entry)).map((entry) => ({
-    name: entry.path.slice(path.length + 1),
-    fields: [...entry.fields],
-  }))
+  const secrets = servedSecrets(hub, project)
+    .filter((entry) => !isEnvVarEntry(entry))
+    .map((entry) => ({
+      name: entry.path.slice(path.length + 1),
+      fields: [...entry.fields],
+    }))
   const envVars = listedVariables(hub, { kind: 'project', project })
   return {
     mount: hub.vault.mount,

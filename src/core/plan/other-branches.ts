@@ -30,12 +30,17 @@ export function withUndeclaredParts(hub: Hub, desired: readonly Desired[], actua
 }
 
 /** Keeps each policy's rule for these paths under `data/`. */
-export function withRulesFor(paths: readonly string[], desired: readonly Desired[], actual: readonly Actual[]): Desired[] {
+export function withRulesFor(
+  paths: readonly string[],
+  desired: readonly Desired[],
+  actual: readonly Actual[],
+): Desired[] {
   const rules = new Map(actual.filter(isSettings).map((one) => [one.address, one.managed && one.settings['rules']]))
   return desired.map((one) => {
     const [wanted, stored] = [isEntry(one) ? undefined : one.settings['rules'], rules.get(one.address)]
     if (isEntry(one) || typeof wanted !== 'string' || typeof stored !== 'string') return one
-    const isKept = (block: string): boolean => !block.includes('"deny"') && paths.some((path) => block.includes(`/data/${path}" {`))
+    const isKept = (block: string): boolean =>
+      !block.includes('"deny"') && paths.some((path) => block.includes(`/data/${path}" {`))
     const kept = blocksOf(stored).filter(isKept)
     return { ...one, kept, settings: { rules: withRules(wanted, kept) } }
   })

@@ -7,7 +7,6 @@
  */
 import type { EntryPaths } from '../../hub/index.ts'
 import type { Fingerprint, Json } from '../../base/sensitive/index.ts'
-import type { ListChange } from '../../hub/formats/env-var-list.ts'
 
 export type SettingsKind = 'mount' | 'auth' | 'policy' | 'role'
 export type EntryKind = 'connection' | 'variable' | 'secret'
@@ -357,6 +356,12 @@ export interface Shadow {
   /** The name of the variable, such as `AIRFLOW_CONN_X`, and where it is set: `the environment` or `.env`. */
   readonly variable: string
   readonly where: string
+}
+
+/** A change to the line of a name under `env_vars` in Vault's lists. */
+export interface ListChange {
+  readonly name: string
+  readonly change: 'added' | 'changed' | 'removed'
 }
 
 export interface Plan {

@@ -3,9 +3,18 @@ import { defaultExternalHint, MANAGED_BY, SOURCE, WRITTEN_VERSION } from '../../
 import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { hasRevoked, revertsHint, revertsText } from './held-back.ts'
-import type { ActualHidden, Address, Blocked, Change, Drift, FieldChange, Plan, Shadow } from './plan.ts'
+import {
+  type ActualHidden,
+  type Address,
+  type Blocked,
+  type Change,
+  type Drift,
+  type FieldChange,
+  type Plan,
+  type Shadow,
+  type ListChange,
+} from './plan.ts'
 import { plural } from '../../base/text/plural.ts'
-import type { ListChange } from '../../hub/formats/env-var-list.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Row {

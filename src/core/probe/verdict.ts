@@ -266,7 +266,7 @@ function causeOfMiss(
     }
   if (delivery === 'unlisted')
     return {
-      message: "the list of env_vars that Airflow reads lacks this name",
+      message: 'the list of env_vars that Airflow reads lacks this name',
       hint: usualHint('unlisted'),
     }
   if (outcome.kind === 'missing' || outcome.kind === 'lost') return noEntry()

@@ -49,8 +49,8 @@ import type { ReadActualOptions } from '../apply/read-options.ts'
 import { withoutDeletions, withUndeclaredParts, withRulesFor } from '../plan/other-branches.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
 import { type ProjectAccessOptions, withoutIdleAccess, withoutReordered } from './project-access.ts'
-import { applyOrder, withListChanges } from './env-var-lists.ts'
-import { requireNoSplitDeclared, unsplitHolders } from './unsplit.ts'
+import { applyOrder, withListChanges } from './list-changes.ts'
+import { requireNoSplitDeclared, unsplitHolders } from '../apply/unsplit.ts'
 import { requireOwnEnvFolders } from './env-folders.ts'
 import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
 
@@ -118,7 +118,8 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     const at = { hub: hub.hub, client, signal }
     const holders = (await unsplitHolders(at, project)).map(({ path }) => path)
     // Policies can change meanwhile, which is all that the administrator's plan (`adding`) is for.
-    if (holders.length > 0 && resolved.length > 0 && options.adding === undefined) throw upgradeNeeded(`the secret ${holders[0]}`)
+    if (holders.length > 0 && resolved.length > 0 && options.adding === undefined)
+      throw upgradeNeeded(`the secret ${holders[0]}`)
     const actual = await readActual(client, {
       hub: hub.hub,
       access,
@@ -152,9 +153,14 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     const keeps = isPrivate && options.prunes !== true
     // An import decides by itself which fields stay.
     const parts = partial ? compared.filter((one) => !isEntry(one)) : compared
-    const goal = keeps ? withUndeclaredParts(hub.hub, included.desired, parts) : holders.length > 0 ? withRulesFor(holders, included.desired, parts) : included.desired
+    const goal = keeps
+      ? withUndeclaredParts(hub.hub, included.desired, parts)
+      : holders.length > 0
+        ? withRulesFor(holders, included.desired, parts)
+        : included.desired
     const first = makePlan(goal, compared, how)
-    if (isMountReady(first) && first.changes.some(({ kind }) => kind === 'policy')) await requireOwnEnvFolders(at, goal, compared)
+    if (isMountReady(first) && first.changes.some(({ kind }) => kind === 'policy'))
+      await requireOwnEnvFolders(at, goal, compared)
     const guarded = await readHolds(hub, first, related, { ...options, isPrivate })
     const holds = options.keepsFields === true && !isPrivate ? withKeptFields(guarded, first) : guarded
     let plan = holds.size === 0 ? first : makePlan(goal, compared, { ...how, holds })
@@ -172,8 +178,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     if (partial && options.isCheck) plan = withoutReordered(plan, actual, options.access)
     plan = withoutRevoked(plan, actual, observer, safePolicies(hub.hub))
     plan = await withLostRevocations(hub, plan, options)
-    if (!partial && isMountReady(plan))
-      plan = await withListChanges(plan, at, applyOrder(hub.hub, project, isPrivate))
+    if (!partial && isMountReady(plan)) plan = await withListChanges(plan, at, applyOrder(hub.hub, project, isPrivate))
     if (!partial && !plan.changes.some(({ kind, action }) => kind === 'mount' && action === 'create'))
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)
     if (isConfined(hub.target))

@@ -4,10 +4,10 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { envFoldersOf } from '../../hub/access/env-var-rules.ts'
 import { isMarkedFor } from '../../hub/formats/marks.ts'
-import { listAllSecrets, readSecretVersions, } from '../../vault/index.ts'
+import { listAllSecrets, readSecretVersions } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import type { Actual, Desired } from '../plan/index.ts'
-import type { ListTarget } from '../records/env-var-lists.ts'
+import type { ListTarget } from '../apply/env-var-lists.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 
 /** @throws {CommandError | VaultError} */
@@ -18,21 +18,28 @@ export async function requireOwnEnvFolders(
 ): Promise<void> {
   const { mount } = hub.vault
   const [before, after] = [grantedFolders(actual), grantedFolders(desired)]
-  const isNew = (folder: string): boolean => after.has(`${mount}/data/${folder}`) && !before.has(`${mount}/data/${folder}`)
+  const isNew = (folder: string): boolean =>
+    after.has(`${mount}/data/${folder}`) && !before.has(`${mount}/data/${folder}`)
   const declared = new Set(hub.entries.map(({ path }) => path))
   await mapBounded(envFoldersOf(hub, { kind: 'airflow' }).filter(isNew), client.pace, async (folder) => {
     const names = await unlessDenied(() => listAllSecrets(client, mount, folder, { concurrency: client.pace, signal }))
     for (const path of names === 'hidden' ? [] : names.map((name) => `${folder}/${name}`)) {
       const stored = declared.has(path) ? undefined : await readSecretVersions(client, mount, path, signal)
       if (stored?.versions.some((one) => stateOf(one) === 'kept') && !isMarkedFor(stored.customMetadata, hub.name))
-        throw new CommandError('plan-blocked', visible(`Airflow would be able to read ${path}, which is not this hub's`), {
-          hint: `move it out of ${folder}, which is for environment variables`,
-        })
+        throw new CommandError(
+          'plan-blocked',
+          visible(`Airflow would be able to read ${path}, which is not this hub's`),
+          {
+            hint: `move it out of ${folder}, which is for environment variables`,
+          },
+        )
     }
   })
 }
 
 function grantedFolders(all: readonly (Desired | Actual)[]): Set<string> {
   const texts = all.flatMap((one) => (one.kind === 'policy' ? String(one.settings['rules']) : []))
-  return new Set(texts.flatMap((text) => [...text.matchAll(/^path "(.*\/env)\/\*"/gm)].flatMap(([, path]) => path ?? [])))
+  return new Set(
+    texts.flatMap((text) => [...text.matchAll(/^path "(.*\/env)\/\*"/gm)].flatMap(([, path]) => path ?? [])),
+  )
 }

@@ -19,9 +19,9 @@ import { readUnappliedAccess } from './unapplied-access.ts'
 import { allowsAnyId, withdrawAnyId } from '../apply/any-id.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { additionOrder, applyOrder } from './env-var-lists.ts'
-import { type ListOrder, publishLists } from '../records/env-var-lists.ts'
-import { declaredLists } from '../../hub/formats/env-var-list.ts'
+import { additionOrder, applyOrder } from './list-changes.ts'
+import { type ListOrder, publishLists } from '../apply/env-var-lists.ts'
+import { declaredLists } from '../env-files/list-lines.ts'
 
 export interface PublishOptions extends OperationOptions, StorePlace, Pick<Plan, 'keepsUndeclared'> {
   readonly client: VaultClient
@@ -88,7 +88,11 @@ export function publishAddedNames(hub: Hub, before: Hub | undefined, options: Pu
 }
 
 /** @throws {CommandError | VaultError} */
-export async function publishNames(hub: Hub, order: ListOrder, { client, observer, signal }: PublishOptions): Promise<void> {
+export async function publishNames(
+  hub: Hub,
+  order: ListOrder,
+  { client, observer, signal }: PublishOptions,
+): Promise<void> {
   const published = await unlessDenied(() => publishLists({ hub, client, signal }, order))
   if (published === 'hidden' && declaredLists(hub, order.project).size > 0)
     leaveToOperator('the names under env_vars', observer)

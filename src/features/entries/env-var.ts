@@ -53,8 +53,14 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   if (hub.projects.length > 0) requireProject(hub, project)
   const edits = new FileEdits(session)
   const { as, to, alias, setting } = asked
-  const how = { ...(as && { as }), ...(to?.length && { to }), ...(alias && { name: alias }), ...(setting && { setting }) }
-  const lineOfNew = (): WrittenEnvVar => externalLine(envVarIdChooser(hub.entries)(project, { name, to: how.to }), name, how)
+  const how = {
+    ...(as && { as }),
+    ...(to?.length && { to }),
+    ...(alias && { name: alias }),
+    ...(setting && { setting }),
+  }
+  const lineOfNew = (): WrittenEnvVar =>
+    externalLine(envVarIdChooser(hub.entries)(project, { name, to: how.to }), name, how)
   const variable = listed ?? listEnvVar(edits, project, name, lineOfNew())
   const { entry, content } = await readEntryOf(session, variable)
   if (listed !== undefined && (content?.fields.has(variable.field) === true || Object.keys(how).length > 0))
@@ -82,8 +88,7 @@ function notesOnNew({ hub, environment }: Session, name: string): string[] {
 }
 
 export function requireOwnValue(open: OpenHub, variable: NamedEnvVar): void {
-  if (variable.field === WHOLE_URL)
-    throw pointerError(open, variable, 'set FIELD')
+  if (variable.field === WHOLE_URL) throw pointerError(open, variable, 'set FIELD')
 }
 
 export function requireUsableName(open: OpenHub, name: string): void {

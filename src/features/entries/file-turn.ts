@@ -21,8 +21,11 @@ export async function inTurnIfNew<T>(
   const isKnown = envVarsNamed(open.hub, name).length + entriesWithId(open.hub, name).length > 0
   if (isDryRun === true || isKnown || !isEnvVarLike(name)) return work(open)
   prepareRunFolder(open.run)
-  const lock = await waitUntil({ waitMs: WAIT_MS, intervalMs: 100, signal }, () => tryLock(join(open.run.path, 'edit.lock')))
-  if (lock === undefined) throw new CommandError('store-locked', `another command is still editing ${shown(open.hub.file)}`)
+  const lock = await waitUntil({ waitMs: WAIT_MS, intervalMs: 100, signal }, () =>
+    tryLock(join(open.run.path, 'edit.lock')),
+  )
+  if (lock === undefined)
+    throw new CommandError('store-locked', `another command is still editing ${shown(open.hub.file)}`)
   try {
     return await work(reopenHub(open, 'unchecked'))
   } finally {

@@ -35,7 +35,11 @@ export function followUi(
 ): Promise<DeclarationResponse> {
   return inSession(hub, options, 'change', async (session) => {
     const entries: Owned[] = []
-    for (const one of named) entries.push({ ...(await writableEntry(session, one, change === 'remove' ? 'delete' : 'data')), isSetting: one.isSetting })
+    for (const one of named)
+      entries.push({
+        ...(await writableEntry(session, one, change === 'remove' ? 'delete' : 'data')),
+        isSetting: one.isSetting,
+      })
     if (change === 'remove') return undeclare(session, entries, isDryRun)
     const absent = isDryRun ? undefined : entries.find(({ stored }) => !isLive(stored))
     if (absent !== undefined) throw entryMissingError(session, absent)

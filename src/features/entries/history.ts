@@ -110,7 +110,15 @@ export async function hubHistory(hub: OpenHub, options: EntryOptions & HistoryFi
     const changes = recent.map((change) => {
       const { kind, id, project: owner = null, path } = change.entry
       const envVar = envNameOf(change.entry)
-      return { kind, id, ...(envVar && { envVar }), project: owner, path, version: change.version, ...toVersionChange(change, writerOf) }
+      return {
+        kind,
+        id,
+        ...(envVar && { envVar }),
+        project: owner,
+        path,
+        version: change.version,
+        ...toVersionChange(change, writerOf),
+      }
     })
     return { changes, total: all.length, unreadable: unreadableOf(hub.hub, survey, project) }
   })

@@ -53,14 +53,23 @@ export interface RemoveOptions extends ChangeOptions {
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function removeEntry(hub: OpenHub, name: string, options: RemoveOptions): Promise<EntryChanged> {
-  return inSession(hub, options, 'change', async (session) => removeNamed(session, await findNamed(session, name), options))
+  return inSession(hub, options, 'change', async (session) =>
+    removeNamed(session, await findNamed(session, name), options),
+  )
 }
 
-export async function removeNamed(session: Session, { entry, variable }: ResolvedName, options: RemoveOptions): Promise<EntryChanged> {
+export async function removeNamed(
+  session: Session,
+  { entry, variable }: ResolvedName,
+  options: RemoveOptions,
+): Promise<EntryChanged> {
   if (variable === undefined && !isEnvVarEntry(entry)) return removeIn(session, entry, options)
   if (options.toDatabase === true) throw usageError("--to-database applies only to Airflow's variables")
   const isOwn = variable === undefined || !isPointer(variable)
-  return served(session, await (isOwn ? removeIn(session, entry, options) : removePointer(session, { entry, variable }, options)))
+  return served(
+    session,
+    await (isOwn ? removeIn(session, entry, options) : removePointer(session, { entry, variable }, options)),
+  )
 }
 
 export async function removeIn(session: Session, entry: Entry, options: RemoveOptions): Promise<EntryChanged> {
@@ -146,11 +155,7 @@ function excludeHere(session: Session, edits: FileEdits, declared: DeclaredEntry
 }
 
 /** Undeletes the entry's newest version. The token does not need permission to read that version. */
-export function undelete(
-  session: Session,
-  found: Entry,
-  options: ChangeOptions,
-): Promise<EntryChanged> {
+export function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
   const edits = new FileEdits(session)
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
   const declared = declarationIn(edits.result(), found)

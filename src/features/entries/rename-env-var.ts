@@ -35,7 +35,10 @@ export async function renameEnvVar(
       hint: 'choose a different name',
     })
   const [key, kept] = isPointer(variable)
-    ? ['field', declared.kind === 'secret' && !isEnvVarEntry(declared) ? splitFieldPath(variable.field).join('.') : undefined]
+    ? [
+        'field',
+        declared.kind === 'secret' && !isEnvVarEntry(declared) ? splitFieldPath(variable.field).join('.') : undefined,
+      ]
     : ['vault_name', storedEnvName(declared)]
   edits.edit(file, (text) => {
     const renamed = renameKey(text, keys, newName)
@@ -45,7 +48,8 @@ export async function renameEnvVar(
     edits.edit(file, (text) => setValue(text, [...keys.slice(0, -1), other.name, 'env_var'], newName))
   for (const place of session.hub.overrides?.values() ?? []) {
     const over = [...place.keys, declared.project, 'env_vars', name]
-    if (writtenAt(edits.text(place.file), over) !== undefined) edits.edit(place.file, (text) => renameKey(text, over, newName))
+    if (writtenAt(edits.text(place.file), over) !== undefined)
+      edits.edit(place.file, (text) => renameKey(text, over, newName))
   }
   const after = edits.result()
   const renamed = envVarNamed(after.hub, `${declared.project}/${newName}`) ?? variable

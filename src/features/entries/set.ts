@@ -50,7 +50,8 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
   return inSession(hub, options, purpose, async (session) => {
     const given = project === undefined ? name : `${ENV_PREFIX}${project}/${splitEnvVarName(name).name}`
     const named = await resolveName(session, given)
-    const isEnvVar = named === undefined ? isEnvVarLike(name) : named.variable !== undefined || isEnvVarEntry(named.entry)
+    const isEnvVar =
+      named === undefined ? isEnvVarLike(name) : named.variable !== undefined || isEnvVarEntry(named.entry)
     if ((isEnvVar && options.field !== undefined) || (named === undefined && name.includes('=')))
       throw usageError(
         'a value cannot be passed as an argument, where the shell history and other users would see it',

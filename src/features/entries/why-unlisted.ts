@@ -18,7 +18,9 @@ export function explainUnlisted(open: OpenHub, given: string): (Verdict & { id: 
     const reason = `it stayed in ${shown(file)}, so a program gets it only if it loads that file, as Compose can. Plenum did not check that`
     return { id, outcome: 'unknown', reason, hint: howToMove(open, id, file) }
   }
-  const renamed = listEnvVars(open.hub.entries).find(({ field, entry }) => entry.kind === 'secret' && (storedEnvName(entry) ?? field) === id)
+  const renamed = listEnvVars(open.hub.entries).find(
+    ({ field, entry }) => entry.kind === 'secret' && (storedEnvName(entry) ?? field) === id,
+  )
   if (renamed === undefined && id === given) return undefined
   const hint = renamed ? `its value is now called ${renamed.name}` : `run ${plenum(`set ${given}`)}`
   return { id, outcome: 'unknown', reason: 'plenum.yaml does not list it under env_vars', hint }

@@ -69,7 +69,14 @@ export function listingEnvVars(into: ImportHub, variables: readonly ImportedEnvV
         const { file, keys } = envVarPath(declared.hub.hub, project, '')
         const old = changed.get(file) ?? { file, before: readHubFile(file), text: readHubFile(file) }
         try {
-          changed.set(file, { ...old, text: setValues(old.text, keys.slice(0, -1), own.map(({ name, isSetting }) => [[name, 'setting'], isSetting])) })
+          changed.set(file, {
+            ...old,
+            text: setValues(
+              old.text,
+              keys.slice(0, -1),
+              own.map(({ name, isSetting }) => [[name, 'setting'], isSetting]),
+            ),
+          })
         } catch (error) {
           throw error instanceof NotEditable ? notEditable(file, error.message) : error
         }

@@ -76,7 +76,13 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
         },
         approve: (plan) => approve(plan, endpoint),
         publish: ({ hub, plan, ...wanted }, applied) =>
-          publishAfter(hub.hub, plan, applied, { ...wanted, endpoint, environment: hub.environment, target: hub.target, isApplied: true }),
+          publishAfter(hub.hub, plan, applied, {
+            ...wanted,
+            endpoint,
+            environment: hub.environment,
+            target: hub.target,
+            isApplied: true,
+          }),
       })
       const { hub, plan, reads, applied } = result
       if (applied === undefined) return { plan, applied }

@@ -38,7 +38,7 @@ import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep
 import { askTargetValues, type TargetPrompts } from './reused-values.ts'
 import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { requireSplit } from '../../core/reconcile/unsplit.ts'
+import { requireSplit } from '../../core/apply/unsplit.ts'
 import { isEnvVarEntry, isPointer } from '../../hub/env-var-entry.ts'
 
 export interface PromoteOptions extends SideOptions {
@@ -114,7 +114,10 @@ function withoutOverrideMarks(side: Side): Side {
 async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
   const { project, ids = [], dryRun = false, exact = false, approve, prompts } = options
   for (const side of [from, to]) await requireSplit(side, project)
-  const entries = await selectEntries(from, to, { ...options, ids: ids.map((id) => idToPromote(from, to, id, project)) })
+  const entries = await selectEntries(from, to, {
+    ...options,
+    ids: ids.map((id) => idToPromote(from, to, id, project)),
+  })
   await requireAllowedReferences(
     to,
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
@@ -166,7 +169,8 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
     if (ids.length === 0) await publishHub(to.hub, { ...to, project })
     const result = await copyAll(work, from.environment, to)
     const paths = new Set(work.flatMap(({ target }) => (isEnvVarEntry(target) ? target.path : [])))
-    if (paths.size > 0) await publishNames(to.hub, { project: leased, isPending: true, scope: ({ path }) => paths.has(path) }, to)
+    if (paths.size > 0)
+      await publishNames(to.hub, { project: leased, isPending: true, scope: ({ path }) => paths.has(path) }, to)
     if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
     return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
   })
@@ -176,7 +180,10 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
 /** An entry's ID comes first, unless the name starts with `env:`. @throws {CommandError} */
 function idToPromote(from: Side, to: Side, name: string, project: string | undefined): string {
   if ([to, from].some(({ entries }) => [...entries.values()].some(({ id }) => id === name))) return name
-  const variable = envVarNamed({ entries: to.hub.entries.filter((one) => one.project === (project ?? one.project)) }, name)
+  const variable = envVarNamed(
+    { entries: to.hub.entries.filter((one) => one.project === (project ?? one.project)) },
+    name,
+  )
   if (variable === undefined) return name
   if (isPointer(variable)) throw pointerError(to, variable, 'promote')
   return `secret:${variable.entry.id}`

@@ -56,7 +56,10 @@ export function suggestDeclaration(entry: Named, fields: Values): Suggestion {
   const decided = changing.filter((name) => declared === undefined || !isKeptInVault(declared, name))
   const variable = envNameOf(entry)
   if (variable !== undefined)
-    return { isWhole: false, lines: [...(decided.length > 0 ? [`prompt: ${variable}  # in place of its present source`] : []), rule] }
+    return {
+      isWhole: false,
+      lines: [...(decided.length > 0 ? [`prompt: ${variable}  # in place of its present source`] : []), rule],
+    }
   const hasFields = declared?.external === false && !declared.fields.has(URI_FIELD)
   if (hasFields && (decided.length === 0 || kind !== 'variable'))
     return { isWhole: false, lines: [...prompts(decided.map(splitFieldPath)), rule] }

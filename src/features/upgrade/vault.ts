@@ -35,7 +35,7 @@ import { projectOf } from '../adopt/index.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { upgradeBackend } from './backend.ts'
 import type { UpgradeContext, UpgradeStep } from './migration.ts'
-import { publishLists } from '../../core/records/env-var-lists.ts'
+import { publishLists } from '../../core/apply/env-var-lists.ts'
 
 export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep | undefined> {
   const found = openHub(context.options, silent, 'unchecked')

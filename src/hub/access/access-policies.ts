@@ -62,10 +62,12 @@ export function projectRules(hub: Hub, project: string): PolicyRule[] {
   const data = `${hub.vault.mount}/data`
   const why = "the project's own secrets"
   const all = (folder: string): PolicyRule => ({ path: { below: `${data}/${folder}` }, capabilities: ['read'], why })
-  if (!entriesOfProject(hub.entries, project).some((one) => isAdminSecret(hub, one))) return [all(projectFolder(hub, project))]
+  if (!entriesOfProject(hub.entries, project).some((one) => isAdminSecret(hub, one)))
+    return [all(projectFolder(hub, project))]
+  const served = servedSecrets(hub, project)
   return [
-    ...servedSecrets(hub, project).flatMap((one) => (isEnvVarEntry(one) ? [] : mayRead(`${data}/${one.path}`, why))),
-    ...ENV_FOLDERS.map((folder) => all(`${projectFolder(hub, project)}/${folder}`)),
+    ...served.flatMap((one) => (isEnvVarEntry(one) ? [] : mayRead(`${data}/${one.path}`, why))),
+    ...(served.some(isEnvVarEntry) ? ENV_FOLDERS : []).map((folder) => all(`${projectFolder(hub, project)}/${folder}`)),
   ]
 }
 

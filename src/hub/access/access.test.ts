@@ -342,6 +342,11 @@ path "kv/data/airflow/connections/*" {
 path "kv/data/airflow/variables/*" {
   capabilities = ["read"]
 }
+
+# the names under env_vars
+path "kv/data/plenum/example-hub/env-vars/airflow" {
+  capabilities = ["read"]
+}
 `)
   })
 

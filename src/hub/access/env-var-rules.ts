@@ -30,7 +30,8 @@ export function listsReadBy(hub: Hub, purpose: RolePurpose): string[] {
 
 /** Returns the folders with the variables of a role of Airflow. */
 export function envFoldersOf(hub: Hub, purpose: RolePurpose): string[] {
-  const projects = purpose.kind === 'airflow' ? hub.projects.map(({ name }) => name) : purpose.kind === 'team' ? [purpose.project] : []
+  const projects =
+    purpose.kind === 'airflow' ? hub.projects.map(({ name }) => name) : purpose.kind === 'team' ? [purpose.project] : []
   return projects.map((project) => `${projectFolder(hub, project)}/${ENV_FOLDERS[0]}`)
 }
 
@@ -47,7 +48,9 @@ export function envVarRules(hub: Hub, purpose: RolePurpose): PolicyRule[] {
   )
   return [
     ...listsReadBy(hub, purpose).map((path) => mayRead(`${data}/${path}`, 'the names under env_vars')),
-    ...[...folders].map((folder): PolicyRule => ({ path: { below: `${data}/${folder}` }, capabilities: ['read'], why: ENV_FOLDER_RULE })),
+    ...[...folders].map(
+      (folder): PolicyRule => ({ path: { below: `${data}/${folder}` }, capabilities: ['read'], why: ENV_FOLDER_RULE }),
+    ),
     ...[...new Set(outside.map(({ path }) => path))].map((path) => mayRead(`${data}/${path}`, ENV_VARS_RULE)),
   ]
 }

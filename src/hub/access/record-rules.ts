@@ -105,7 +105,11 @@ export function writerRecordRules(hub: Hub, project?: string): PolicyRule[] {
 }
 
 /** Returns the rules for any login that can run `plenum apply`, which includes the `edit` role. */
-export function applierRecordRules(hub: Hub, project?: string, listing: PolicyRule['capabilities'] = ['read']): PolicyRule[] {
+export function applierRecordRules(
+  hub: Hub,
+  project?: string,
+  listing: PolicyRule['capabilities'] = ['read'],
+): PolicyRule[] {
   const why = 'the newest applied commit'
   const whole = { exact: dataAt(hub, appliedCommitsPath(hub)) }
   // The exact path is repeated, because a user's project role would otherwise override the wildcard.

@@ -99,7 +99,11 @@ function ownEntry(stored: unknown, place: Omit<TrustedCatalogContext, 'vaultName
   const { kind, id, path, external, sharedWith, isFernetKey, rotate, envVars, fields } = fieldsIn(stored)
   if ((kind !== 'connection' && kind !== 'variable' && kind !== 'secret') || !isText(id)) return undefined
   const name = kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
-  if ((kind === 'variable' ? checkVariableKey : checkConnectionId)(storedEnvName({ kind, id }) ?? name)?.severity === 'error') return undefined
+  if (
+    (kind === 'variable' ? checkVariableKey : checkConnectionId)(storedEnvName({ kind, id }) ?? name)?.severity ===
+    'error'
+  )
+    return undefined
   const own =
     kind === 'secret'
       ? `${vault.projects}/${vaultName}/${name}`

@@ -28,6 +28,7 @@ const SAMPLES = [
   ['plenum-copy-of', 'airflow/variables/7', 'move restore'],
   ['plenum-from-backend', 'SecretsManagerBackend', 'move restore'],
   ['plenum-moved', '1', 'move restore'],
+  ['plenum-split', '0', 'move restore'],
   ['sync-version', '#', 'move restore'],
   ['sync-held', '#', 'move restore'],
   ['sync-claim-#-77ab', '77ab', 'move restore'],

@@ -6,7 +6,29 @@
  * version 0, which proves nothing.
  */
 import { LOGIN } from './login-mark.ts'
-import { CHANGE_PREFIX, COPY_OF, type CustomMetadata, FROM_BACKEND, HISTORY_OPEN, IMPORT_VERSIONS, MOVED, OWN_KEYS, PENDING_SET, PROMOTED, RECOVERING, RENAMED_FROM, RENAMING_TO, REVOKED_VERSION, SYNC_CLAIM, SYNC_DIGEST, SYNC_HELD, SYNC_VERSION, TIMER_DUE, WRITTEN_VERSION, SPLIT } from './marks.ts'
+import {
+  CHANGE_PREFIX,
+  COPY_OF,
+  type CustomMetadata,
+  FROM_BACKEND,
+  HISTORY_OPEN,
+  IMPORT_VERSIONS,
+  MOVED,
+  OWN_KEYS,
+  PENDING_SET,
+  PROMOTED,
+  RECOVERING,
+  RENAMED_FROM,
+  RENAMING_TO,
+  REVOKED_VERSION,
+  SYNC_CLAIM,
+  SYNC_DIGEST,
+  SYNC_HELD,
+  SYNC_VERSION,
+  TIMER_DUE,
+  WRITTEN_VERSION,
+  SPLIT,
+} from './marks.ts'
 
 /** `move` is a rename or a move to another team. `restore` recreates an entry from a backup. */
 export type CopyKind = 'move' | 'restore' | 'promote'

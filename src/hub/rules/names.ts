@@ -42,7 +42,9 @@ export function checkNames({ draft, document, findings }: RuleContext): void {
     const path = ['projects', project.name]
     report({ path, on: 'key' }, nameComplaint('a project name', project.name) ?? projectComplaint(project.name))
     report({ path: [...path, 'owner'], on: 'value' }, ownerComplaint(project.owner))
-    const isEmpty = !['connections', 'variables', 'secrets', 'env_vars'].some((section) => document.has([...path, section]))
+    const isEmpty = !['connections', 'variables', 'secrets', 'env_vars'].some((section) =>
+      document.has([...path, section]),
+    )
     // Another environment's file of overrides is not read.
     const mayHaveOverrides = overrides.some((one) => typeof one === 'string' || valueAt(one, [project.name]))
     if (isEmpty && !mayHaveOverrides)

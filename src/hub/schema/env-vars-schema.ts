@@ -55,18 +55,22 @@ const DELIVERY = {
 
 export const DELIVERY_KEYS: readonly string[] = Object.keys(DELIVERY)
 
+const ABOUT = {
+  description:
+    'Environment variables that Airflow, `plenum run` and `plenum exec` get from Vault when they start. Each has a value source, or points to another entry.',
+  examples: [{ API_TOKEN: { external: true }, DBT_PASSWORD: { connection: 'warehouse', field: 'password' } }],
+}
+
 type EnvVars = z.ZodOptional<z.ZodType<Readonly<Record<string, WrittenEnvVar>>>>
 
 /** `sources` has the keys of the value sources, such as `external` and `generate`. */
 export function envVarsSchema(sources: z.ZodRawShape): { readonly schema: EnvVars; readonly keys: string[] } {
-  const envVar = z.strictObject({ ...z.object(sources).partial().shape, rotate: ROTATE.optional(), ...POINTER, ...DELIVERY })
-  const schema = z
-    .record(z.string(), envVar)
-    .optional()
-    .meta({
-      description:
-        'Environment variables that Airflow, `plenum run` and `plenum exec` get from Vault when they start. Each has a value source, or points to another entry.',
-      examples: [{ API_TOKEN: { external: true }, DBT_PASSWORD: { connection: 'warehouse', field: 'password' } }],
-    })
+  const envVar = z.strictObject({
+    ...z.object(sources).partial().shape,
+    rotate: ROTATE.optional(),
+    ...POINTER,
+    ...DELIVERY,
+  })
+  const schema = z.record(z.string(), envVar).optional().meta(ABOUT)
   return { schema, keys: Object.keys(envVar.shape) }
 }

@@ -25,5 +25,8 @@ export function listedPlace(
   if (found.data.reveal()['value'] === '') return { text: 'the line has no value', hint }
   if (isFile) return { text: 'Vault keeps the content of this file, not its path', hint }
   if (entry.kind === 'connection') return { text: `this is only the ${field} of connection ${entry.id}`, hint }
-  return { ...entry, field: entry.kind === 'secret' && !isEnvVarEntry(entry) ? splitFieldPath(field).join('.') : undefined }
+  return {
+    ...entry,
+    field: entry.kind === 'secret' && !isEnvVarEntry(entry) ? splitFieldPath(field).join('.') : undefined,
+  }
 }

@@ -87,7 +87,16 @@ const VARIABLE = z.object({
   isFile: z.boolean(),
   isSecret: z.boolean(),
 })
-const ENVS = z.array(z.object({ project: NAME, role: NAME, service: NAME, file: NAME, variables: z.array(VARIABLE), list: z.string().optional() }))
+const ENVS = z.array(
+  z.object({
+    project: NAME,
+    role: NAME,
+    service: NAME,
+    file: NAME,
+    variables: z.array(VARIABLE),
+    list: z.string().optional(),
+  }),
+)
 const ID = z.object({ kind: z.enum(['connection', 'variable', 'option', 'env']), id: z.string() })
 const IDS = z.array(ID)
 const LOCATION = ID.extend({ path: z.string(), keys: z.array(z.string()).optional(), isFile: z.boolean().optional() })

@@ -34,7 +34,7 @@ import { listSecrets } from '../../../vault/index.ts'
 import { pipelinesIn } from '../../../hub/access/readers.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 import { envVarSource } from '../../../core/credentials/env-vars-files.ts'
-import { canReadLists } from '../../../core/records/env-var-lists.ts'
+import { canReadLists } from '../../../core/apply/env-var-lists.ts'
 import { envVarListPath } from '../../../hub/access/env-var-rules.ts'
 
 /** A runner has no Airflow, so it gets no files and repeats no lookups. */
@@ -122,7 +122,7 @@ function orderOf(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = D
 async function requireLists(session: Session, roles: readonly HubRole[]): Promise<void> {
   for (const role of roles)
     if (envVarsOf(session.hub, role.purpose).length > 0 && !(await canReadLists(session, role)))
-      throw new CommandError('env-vars-unpublished', `role ${shortRoleName(role)} cannot read the names under env_vars`, {
+      throw new CommandError('hub-unpublished', `role ${shortRoleName(role)} cannot read the names under env_vars`, {
         hint: `run ${plenum('apply')} first`,
       })
 }

@@ -8,8 +8,8 @@ import { AUTH_MOUNT } from '../../../hub/index.ts'
 import { appRoleToken, revokeSelf, VaultClient } from '../../../vault/index.ts'
 import { withClient } from '../../../vault/with-client.ts'
 import type { HostEnv } from './delivery.ts'
-import { readList } from '../../../core/records/env-var-lists.ts'
-import { variablesOfService } from '../../../hub/formats/env-var-list.ts'
+import { readList } from '../../../core/apply/env-var-lists.ts'
+import { variablesOfService } from '../../../core/env-files/list-lines.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
@@ -39,7 +39,7 @@ export function readAsProject(
     const { hub: name, mount } = login
     const lines = env.list && (await readList({ client, hub: { name, vault: { mount } }, signal }, env.list))
     if (env.list !== undefined && !lines)
-      throw new CommandError('env-vars-unpublished', `Vault has no list at ${env.list}: run ${plenum('apply')}`)
+      throw new CommandError('hub-unpublished', `Vault has no list at ${env.list}: run ${plenum('apply')}`)
     const listed = lines ? { ...env, variables: variablesOfService(lines, env.service) } : env
     const content = await readContainerEnv({ client, mount, signal }, listed)
     await revokeSelf(client, signal)

@@ -23,7 +23,7 @@ import { readDelivery } from './delivery.ts'
 import type { EnvTexts } from './project-env.ts'
 import { type NamedAnswer, nextLookups, reloadsLogin, reportedFindings } from './report-findings.ts'
 import { findHostWorkloads, type HostWorkloads } from './workloads.ts'
-import { readList } from '../../../core/records/env-var-lists.ts'
+import { readList } from '../../../core/apply/env-var-lists.ts'
 
 interface Reported extends Pick<HostWorkloads, 'containers'> {
   readonly findings: readonly ReportedFinding[]

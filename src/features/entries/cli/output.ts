@@ -23,7 +23,12 @@ export function listText(summaries: readonly EntrySummary[], now: number, paint:
     entry.envVar === undefined ? entry : { ...entry, kind: 'env', id: entry.envVar },
     ...(entry.envVars ?? [])
       .filter(({ name }) => name !== entry.envVar)
-      .map(({ name, field }) => ({ ...entry, kind: 'env', id: name, sources: [entry.envVar ?? `${field} of ${entry.id}`] })),
+      .map(({ name, field }) => ({
+        ...entry,
+        kind: 'env',
+        id: name,
+        sources: [entry.envVar ?? `${field} of ${entry.id}`],
+      })),
   ])
   const [head = '', ...rows] = table([
     ['PROJECT', 'KIND', 'ID', 'VERSION', 'AGE', 'FROM'],
@@ -63,7 +68,11 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
     `${title} ${paint.bold(visible(entry.envVar ?? id))}${project === null ? '' : ` in project ${project}`}`,
     paint.dim(visible(written.join(''))),
     ...(copied === undefined ? [] : [paint.dim(visible(copyText(copied, prefix, now)))]),
-    ...table(variable ? envVarRows(entry, variable) : fields.map(({ name, value, source }) => ['', name, value ?? '********', source])),
+    ...table(
+      variable
+        ? envVarRows(entry, variable)
+        : fields.map(({ name, value, source }) => ['', name, value ?? '********', source]),
+    ),
     ...(entry.awaitsDeclaration ? [paint.dim(NOT_DECLARED)] : []),
     ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
   ].join('\n')
@@ -76,7 +85,9 @@ function envVarRows(entry: ShownEntry, variable: EnvVar): string[][] {
     ['', isFile ? 'file content' : 'value', entry.fields[0]?.value ?? '********'],
     ['', 'given to', [...services, ...(isForAirflow(variable) ? ['plenum run'] : []), 'plenum exec'].join(', ')],
     ...(isSetting ? [['', 'in logs', 'not masked, because it is a setting']] : []),
-    isEnvVarEntry(entry) ? ['', 'from', entry.sources.join(', ')] : ['', 'stored in', `${entry.kind} ${entry.id}, field ${field}`],
+    isEnvVarEntry(entry)
+      ? ['', 'from', entry.sources.join(', ')]
+      : ['', 'stored in', `${entry.kind} ${entry.id}, field ${field}`],
   ]
 }
 

@@ -61,9 +61,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
   if (reason !== null) {
     const scope = kept.length === 0 ? '' : ` (including ${visible(kept.join(', '))}, if you name the entry)`
     const single =
-      step.kind === 'secret' && fields.length > 1
-        ? `to change only one, use ${plenum('set', to)}; otherwise `
-        : ''
+      step.kind === 'secret' && fields.length > 1 ? `to change only one, use ${plenum('set', to)}; otherwise ` : ''
     const hint =
       action === 'conflict'
         ? `${single}pass --overwrite to replace the target's value${scope}${step.envVar ? '' : '; to keep that value, declare an override in plenum.yaml'}`

@@ -10,7 +10,7 @@ import { sensitive } from '../../../base/sensitive/index.ts'
 import { declaredEntry, titleOf } from '../../../core/entries/entry.ts'
 import type { Session } from '../../../core/entries/find.ts'
 import { firstMarks } from '../../../core/entries/write.ts'
-import type { Holder } from '../../../core/reconcile/unsplit.ts'
+import type { Holder } from '../../../core/apply/unsplit.ts'
 import { mergeRevokedRecords, readRevokedRecords } from '../../../core/replaced/revoked.ts'
 import { fieldAddress } from '../../../core/replaced/secrets.ts'
 import { authoredMount } from '../../../core/runtime/author.ts'
@@ -76,7 +76,8 @@ export async function dueCopies(session: Session, moves: readonly Move[]): Promi
     const last = changes.at(-1)
     if (last === undefined) return []
     if (target.version === 0) return { ...move, target, changes, done: 0 }
-    if (!isMarkedFor(target.marks, session.hub.name)) return { ...move, target, changes, done: await copiedSoFar(kv, move, target, changes) }
+    if (!isMarkedFor(target.marks, session.hub.name))
+      return { ...move, target, changes, done: await copiedSoFar(kv, move, target, changes) }
     // An older checkout may have changed the value in the secret since the copy.
     const isNewer = (last.origin?.at ?? 0) > (target.createdAt ?? Infinity) && !isSameData(last.data, target.data)
     return isNewer ? { ...move, target, changes: [last], done: 0 } : []
@@ -105,9 +106,13 @@ async function unrevoked(kv: KvMount, target: KvValue, changes: readonly Change[
 async function copiedSoFar(kv: KvMount, { entry }: Move, target: KvValue, changes: readonly Change[]): Promise<number> {
   const begun = target.data && (await readHistory(kv, { ...target, data: target.data }))
   if (begun?.versions.every((data, at) => isSameData(data, changes[at]?.data))) return begun.versions.length
-  throw new CommandError('upgrade-unfinished', `${entry.path} has other values, so ${titleOf(entry)} cannot move there`, {
-    hint: `give the variable another \`vault_name\`, or set it with ${plenum('set')} after deleting that path`,
-  })
+  throw new CommandError(
+    'upgrade-unfinished',
+    `${entry.path} has other values, so ${titleOf(entry)} cannot move there`,
+    {
+      hint: `give the variable another \`vault_name\`, or set it with ${plenum('set')} after deleting that path`,
+    },
+  )
 }
 
 /** @throws {CommandError | VaultError} */
@@ -118,7 +123,13 @@ export async function writeCopies(session: Session, copies: readonly Copy[]): Pr
     const { settings, isUntimed, mountKeeps } = holder.history
     const [versions, origins] = [changes.map(({ data }) => data), changes.map(({ origin }) => origin)]
     const inherited = target.version === done && { settings, isUntimed, ...(mountKeeps && { mountKeeps }) }
-    const { written, loss } = await writeHistory(kv, target, { ...inherited, versions, origins, done, current: target.data })
+    const { written, loss } = await writeHistory(kv, target, {
+      ...inherited,
+      versions,
+      origins,
+      done,
+      current: target.data,
+    })
     const isWhole = isSameData((await kv.readValue(entry.path)).data, versions.at(-1)) && loss === undefined
     if (!isWhole) throw new CommandError('upgrade-unfinished', loss ?? `${entry.path} does not have the copied value`)
     const marks = firstMarks(session, declaredEntry({ ...entry, external: true }, undefined))
@@ -132,11 +143,16 @@ export async function carryRevocations(session: Session, holders: readonly Holde
     session.hub.entries.filter(isEnvVarEntry).flatMap((entry) => {
       const { field, holders: names } = formerPlace(entry)
       const own = holders.filter(({ project, name }) => project === entry.project && names.includes(name))
-      return own.map(({ project, name }) => [fieldAddress({ ...entry, id: `${project}/${name}` }, field), fieldAddress(entry, 'value')] as const)
+      return own.map(
+        ({ project, name }) =>
+          [fieldAddress({ ...entry, id: `${project}/${name}` }, field), fieldAddress(entry, 'value')] as const,
+      )
     }),
   )
   const records = [...(await readRevokedRecords(session)).reveal()].map(([path, record]) => {
-    const carried = Object.entries(record.entries).flatMap(([of, digests]) => (addresses.has(of) ? [[addresses.get(of), digests]] : []))
+    const carried = Object.entries(record.entries).flatMap(([of, digests]) =>
+      addresses.has(of) ? [[addresses.get(of), digests]] : [],
+    )
     return [path, { ...record, entries: Object.fromEntries(carried) }] as const
   })
   await mergeRevokedRecords(session, sensitive(new Map(records)))

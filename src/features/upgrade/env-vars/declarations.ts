@@ -23,7 +23,10 @@ export async function splitDeclarations({ options }: UpgradeContext): Promise<Up
     async run() {
       draft(reopenHub(open, 'unchecked')).edits.write()
       const others = [...open.hub.environments.keys()].filter((name) => name !== open.environment)
-      return [`Commit ${files}.`, ...others.map((name) => `Run ${plenum('upgrade', name)} to move that environment's variables.`)]
+      return [
+        `Commit ${files}.`,
+        ...others.map((name) => `Run ${plenum('upgrade', name)} to move that environment's variables.`),
+      ]
     },
   }
 }
@@ -31,18 +34,29 @@ export async function splitDeclarations({ options }: UpgradeContext): Promise<Up
 function draft(open: OpenHub): { edits: FileEdits; holders: DeclaredEntry[] } {
   const edits = new FileEdits(open)
   const hubs = [open.hub, ...edits.elsewhere().values()]
-  const candidates = new Map(hubs.flatMap((hub) => hub.entries.flatMap((one) => (one.kind === 'secret' ? [[one.id, one] as const] : []))))
+  const candidates = new Map(
+    hubs.flatMap((hub) => hub.entries.flatMap((one) => (one.kind === 'secret' ? [[one.id, one] as const] : []))),
+  )
   // An override may leave the secret out, but not change it.
   const holders = [...candidates.values()].filter(({ id }) =>
-    hubs.every((hub) => hub.entries.every((one) => one.id !== id || (one.override === undefined && isSplittable(hub, one)))),
+    hubs.every((hub) =>
+      hub.entries.every((one) => one.id !== id || (one.override === undefined && isSplittable(hub, one))),
+    ),
   )
   for (const holder of holders) {
     const lines = [...splitLines(holder)]
     const { file, keys } = envVarPath(open.hub, holder.project, '')
-    edits.edit(file, (text) => setValues(text, keys.slice(0, -1), lines.map(([name, line]) => [[name], line])))
+    edits.edit(file, (text) =>
+      setValues(
+        text,
+        keys.slice(0, -1),
+        lines.map(([name, line]) => [[name], line]),
+      ),
+    )
     for (const place of writtenPlaces(open, edits, holder)) {
       const excluded = lines.map(([name]): [string[], Json] => [['env_vars', name], null])
-      if (place.environment !== undefined) edits.edit(place.file, (text) => setValues(text, place.keys.slice(0, -2), excluded))
+      if (place.environment !== undefined)
+        edits.edit(place.file, (text) => setValues(text, place.keys.slice(0, -2), excluded))
       edits.edit(place.file, (text) => withoutKey(text, place.keys))
     }
   }

@@ -2,7 +2,7 @@
  * Gives each environment variable in a Vault an entry of its own, and then empties the secret that they shared.
  *
  * Invariant: both places have the same values until no Airflow reads the old one. Other commands refuse to change a
- * variable meanwhile (`core/reconcile/unsplit.ts`), and each step is decided from what Vault has.
+ * variable meanwhile (`core/apply/unsplit.ts`), and each step is decided from what Vault has.
  */
 import { join } from 'node:path'
 import { ENV_VARS_LIST } from '../../../airflow/env-vars.ts'
@@ -15,8 +15,8 @@ import { airflowCredentialFiles } from '../../../core/credentials/airflow-files.
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
 import type { Session } from '../../../core/entries/find.ts'
 import { withLease } from '../../../core/lease/lease.ts'
-import { findHolders, type Holder } from '../../../core/reconcile/unsplit.ts'
-import { compareLists, type ListOrder, publishLists } from '../../../core/records/env-var-lists.ts'
+import { findHolders, type Holder } from '../../../core/apply/unsplit.ts'
+import { compareLists, type ListOrder, publishLists } from '../../../core/apply/env-var-lists.ts'
 import { authoredMount } from '../../../core/runtime/author.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { requireCurrentWiring } from '../../../core/runtime/old-wiring.ts'
@@ -24,7 +24,7 @@ import { type OpenHub, openHub, reopenHub } from '../../../core/runtime/open-hub
 import { writeMarks, writeVersion } from '../../../core/store/versions.ts'
 import { denialsIn } from '../../../hub/access/denials.ts'
 import { isEnvVarEntry } from '../../../hub/env-var-entry.ts'
-import { listChanges } from '../../../hub/formats/env-var-list.ts'
+import { listChanges } from '../../../core/env-files/list-lines.ts'
 import { SPLIT } from '../../../hub/formats/marks.ts'
 import { accessOf, isConfined, readersOf, vaultNameOf } from '../../../hub/index.ts'
 import { readPolicy } from '../../../vault/index.ts'
@@ -44,7 +44,9 @@ export async function splitEntries(context: UpgradeContext): Promise<UpgradeStep
   requireCurrentWiring(open)
   if (!open.hub.entries.some(isEnvVarEntry)) return undefined
   const inTurn = (work: (session: Session) => Promise<string[]>) => (): Promise<string[]> =>
-    inVault(reopenHub(open, 'unchecked'), context, { readOnly: false }, (session) => withLease(session, {}, () => work(session)))
+    inVault(reopenHub(open, 'unchecked'), context, { readOnly: false }, (session) =>
+      withLease(session, {}, () => work(session)),
+    )
   return inVault(open, context, { readOnly: true }, async (session) => {
     const { holders, moves } = await survey(session)
     const copies = await dueCopies(session, moves)
@@ -52,15 +54,24 @@ export async function splitEntries(context: UpgradeContext): Promise<UpgradeStep
     if (copies.length + unsplit.length === 0) return undefined
     await requireUnrevoked(session, unsplit)
     const copying = [
-      ...(copies.length > 0 ? [`give ${plural(copies.length, 'environment variable')} an entry each, with its history`] : []),
+      ...(copies.length > 0
+        ? [`give ${plural(copies.length, 'environment variable')} an entry each, with its history`]
+        : []),
       ...((await isListDue(session, moves)) ? ['let Airflow read those entries, and publish their names'] : []),
       ...(hasOldFiles(open) ? ["update Airflow's files on this machine"] : []),
     ]
-    const emptying = `remove those variables from ${abridged(unsplit.map(({ project, name }) => `${project}/${name}`), 4)}`
+    const emptying = `remove those variables from ${abridged(
+      unsplit.map(({ project, name }) => `${project}/${name}`),
+      4,
+    )}`
     if (open.target.kind !== 'remote')
-      return { changes: [...copying, emptying], run: inTurn(async (now) => [...(await serve(now)), ...(await empty(now))]) }
+      return {
+        changes: [...copying, emptying],
+        run: inTurn(async (now) => [...(await serve(now)), ...(await empty(now))]),
+      }
     if (copying.length > 0 && isConfined(open.target)) await requireAdministratorsPart(open, context)
-    if (copying.length > 0) return { changes: copying, run: inTurn((now) => serve(now).finally(() => switched.add(context))) }
+    if (copying.length > 0)
+      return { changes: copying, run: inTurn((now) => serve(now).finally(() => switched.add(context))) }
     const isKnown = await requireNewReaders(session, moves, switched.has(context))
     const doubt = `. Plenum could not ask Airflow: one that still has an earlier release's files will START WITHOUT THEM`
     return { changes: [emptying + (isKnown ? '' : doubt)], run: inTurn(empty) }
@@ -76,8 +87,14 @@ async function survey(session: Session): Promise<{ holders: ReadHolder[]; moves:
 /** A revocation denies access by path, so the values would be readable again at their new ones. */
 async function requireUnrevoked({ hub, client, signal }: Session, holders: readonly Holder[]): Promise<void> {
   for (const { project, name } of holders) {
-    const policy = await readPolicy(client, roleName(hub, { kind: 'project', project: vaultNameOf(hub, project) }), signal)
-    const revoked = denialsIn(policy ?? '').find(({ of }) => [`secret:${project}/${name}`, `project:${project}`].includes(of))
+    const policy = await readPolicy(
+      client,
+      roleName(hub, { kind: 'project', project: vaultNameOf(hub, project) }),
+      signal,
+    )
+    const revoked = denialsIn(policy ?? '').find(({ of }) =>
+      [`secret:${project}/${name}`, `project:${project}`].includes(of),
+    )
     if (revoked !== undefined)
       throw new CommandError('upgrade-unfinished', `${revoked.of} is revoked`, {
         hint: `in a checkout from before the upgrade, replace its values and run ${plenum(`revoke ${revoked.of} --lift`)}`,
@@ -86,7 +103,9 @@ async function requireUnrevoked({ hub, client, signal }: Session, holders: reado
 }
 
 function orderOf(moves: readonly Move[]): ListOrder {
-  const names = new Set(moves.flatMap(({ entry }) => entry.envVars?.map(({ name }) => `${entry.project}/${name}`) ?? []))
+  const names = new Set(
+    moves.flatMap(({ entry }) => entry.envVars?.map(({ name }) => `${entry.project}/${name}`) ?? []),
+  )
   const paths = new Set(moves.map(({ holder }) => holder.path))
   return { isPending: false, scope: ({ project, name, path }) => paths.has(path) || names.has(`${project}/${name}`) }
 }
@@ -122,10 +141,20 @@ async function serve(session: Session): Promise<string[]> {
 async function requireNewReaders(session: Session, moves: readonly Move[], isTooEarly: boolean): Promise<boolean> {
   const { old, isKnown } = await findOldReaders(session, moves)
   if (old.length === 0 && (isKnown || !isTooEarly)) return isKnown
-  const steps = old.length === 0 ? [`give Airflow its new files (${DELIVERY})`] : [...new Set(old.map(({ step }) => step))]
-  const who = old.length === 0 ? 'Airflow may still read' : `${abridged(old.map(({ name }) => name), 3)} would still read`
+  const steps =
+    old.length === 0 ? [`give Airflow its new files (${DELIVERY})`] : [...new Set(old.map(({ step }) => step))]
+  const who =
+    old.length === 0
+      ? 'Airflow may still read'
+      : `${abridged(
+          old.map(({ name }) => name),
+          3,
+        )} would still read`
   throw new CommandError('upgrade-unfinished', `the variables are copied, but ${who} them from their old place`, {
-    hint: [...steps, `then run ${plenum('upgrade')} again. Until then, no variable can change and nothing can be applied`].join('\n'),
+    hint: [
+      ...steps,
+      `then run ${plenum('upgrade')} again. Until then, no variable can change and nothing can be applied`,
+    ].join('\n'),
   })
 }
 
@@ -139,12 +168,22 @@ async function empty(session: Session): Promise<string[]> {
     const moved = new Set(moves.flatMap((one) => (one.holder === holder ? one.field : [])))
     if (isSplit && moved.size === 0) continue
     const rest = Object.entries(newest.data?.reveal() ?? {}).filter(([field]) => !moved.has(field))
-    const last = await writeVersion(kv, newest, { kind: 'put', data: sensitive(Object.fromEntries(rest)), fields: [...moved] })
+    const last = await writeVersion(kv, newest, {
+      kind: 'put',
+      data: sensitive(Object.fromEntries(rest)),
+      fields: [...moved],
+    })
     const { liveVersions } = await kv.readState(path)
-    await kv.deleteVersions(path, liveVersions.filter((version) => version < last.version))
+    await kv.deleteVersions(
+      path,
+      liveVersions.filter((version) => version < last.version),
+    )
     await writeMarks(kv, last, (present) => ({ ...present, [SPLIT]: String(last.version) }))
     if (rest.length === 0) await kv.deleteVersions(path, [last.version])
-    else notes.push(`The secret ${project}/${name} keeps ${plural(rest.length, 'field')} that no variable names: ${plenum(`show ${project}/${name}`)} lists them.`)
+    else
+      notes.push(
+        `The secret ${project}/${name} keeps ${plural(rest.length, 'field')} that no variable names: ${plenum(`show ${project}/${name}`)} lists them.`,
+      )
   }
   if (!isConfined(session.target)) await rewriteAccess(session)
   return notes

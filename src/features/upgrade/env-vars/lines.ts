@@ -3,7 +3,7 @@
  * that secret from today's line alone. Pure.
  */
 import type { Json } from '../../../base/sensitive/index.ts'
-import { HOLDER_NAME } from '../../../core/reconcile/unsplit.ts'
+import { HOLDER_NAME } from '../../../core/apply/unsplit.ts'
 import { envVarId, externalLine, isForAirflow, storedEnvName } from '../../../hub/env-var-entry.ts'
 import type { DeclaredEntry, EnvVar, Hub } from '../../../hub/hub.ts'
 
@@ -14,7 +14,9 @@ export function isSplittable({ entries, airflow }: Hub, holder: DeclaredEntry): 
   const { kind, id, project, path, external, envVars = [], shape } = holder
   if (kind !== 'secret' || !external || !HOLDER_NAME.test(id.slice(project.length + 1))) return false
   const fields = new Set(envVars.map(({ field }) => field))
-  const isCopied = entries.some((one) => [...one.fields.values()].some((from) => from.kind === 'vault' && from.path === path))
+  const isCopied = entries.some((one) =>
+    [...one.fields.values()].some((from) => from.kind === 'vault' && from.path === path),
+  )
   return (
     fields.size === shape?.fields.length &&
     [...fields].every((field) => /^\w+$/.test(field)) &&
@@ -34,7 +36,10 @@ export function splitLines({ id, project, envVars = [] }: DeclaredEntry): Map<st
     const how = { ...(isFile && { as: 'file' as const }), ...(to && { to }), ...(isSetting && { setting: true }) }
     const stored = holder === usualHolder(one) ? field : `${field}.${holder}`
     const owner = owners.getOrInsert(field, name)
-    lines.set(name, (owner === name ? externalLine(envVarId(project, stored, one), name, how) : { env_var: owner, ...how }) as Json)
+    lines.set(
+      name,
+      (owner === name ? externalLine(envVarId(project, stored, one), name, how) : { env_var: owner, ...how }) as Json,
+    )
   }
   return lines
 }

@@ -25,7 +25,9 @@ export async function findOldReaders(session: Session, moves: readonly Move[]): 
     return report?.lists === undefined ? { name: `host ${host}`, step } : []
   })
   if (target.airflowLocation?.kubernetes === undefined) return { old, isKnown: hosts.length > 0 }
-  const lookups = moves.flatMap(({ entry }) => entry.envVars?.filter(isForAirflow) ?? []).map(({ name }) => ({ kind: 'env' as const, id: name }))
+  const lookups = moves
+    .flatMap(({ entry }) => entry.envVars?.filter(isForAirflow) ?? [])
+    .map(({ name }) => ({ kind: 'env' as const, id: name }))
   const { workloads, obstacles } = await findWorkloads(session, session)
   let isKnown = workloads.length > 0 && obstacles.length === 0
   for (const workload of workloads) {

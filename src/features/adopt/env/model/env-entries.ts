@@ -111,7 +111,10 @@ export function placeMoves(
       )
       const at = listed ?? twin?.at ?? newField(move, placing, known)
       known.push({ at, text, names: [move.name] })
-      const sameAs = twin && !listed && isEnvVarEntry(at) ? (owners.get(at.id) ?? envNameOf(hub.entries.find(({ id }) => id === at.id) ?? at)) : undefined
+      const sameAs =
+        twin && !listed && isEnvVarEntry(at)
+          ? (owners.get(at.id) ?? envNameOf(hub.entries.find(({ id }) => id === at.id) ?? at))
+          : undefined
       if (twin === undefined && listed === undefined) owners.set(at.id, move.name)
       return { ...move, at, isListed: listed !== undefined, sameAs }
     })
@@ -160,7 +163,8 @@ function newField(
 export function listItem({ name, at, keyFile, to, sameAs }: PlacedMove): Json {
   const { kind, id, project, field } = at
   const how = { ...(keyFile !== undefined && { as: 'file' as const }), ...(to !== undefined && { to }) }
-  if (isEnvVarEntry(at)) return (sameAs === undefined ? externalLine(id, name, how) : { env_var: sameAs, ...how }) as Json
+  if (isEnvVarEntry(at))
+    return (sameAs === undefined ? externalLine(id, name, how) : { env_var: sameAs, ...how }) as Json
   return {
     [kind]: kind === 'secret' ? id.slice(project.length + 1) : id,
     ...(field !== (kind === 'secret' ? name : 'value') && { field }),

@@ -11,11 +11,11 @@ import { SPLIT } from '../../hub/formats/marks.ts'
 import { type Hub, projectFolder } from '../../hub/index.ts'
 import { entriesWith, entriesWithId } from '../../hub/pages.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { unlessDenied } from '../apply/index.ts'
+import { unlessDenied } from './unreadable.ts'
 import { type Actual, type Desired, isEntry } from '../plan/index.ts'
-import type { ListTarget } from '../records/env-var-lists.ts'
+import type { ListTarget } from './env-var-lists.ts'
 import { ignoring } from '../../vault/errors.ts'
-import { isLive } from '../entries/entry.ts'
+import { stateOf } from '../../vault/kv2-history.ts'
 
 export const HOLDER_NAME: RegExp = /^(?:airflow|container)_env(?:_\d+)?$/
 
@@ -34,7 +34,8 @@ export async function findHolders({ hub, client, signal }: ListTarget, only?: st
     const stored = await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal)).catch(
       ignoring('vault-not-found'),
     )
-    if (stored === undefined || stored === 'hidden' || !isLive(stored)) return []
+    if (stored === undefined || stored === 'hidden') return []
+    if (!stored.versions.slice(-1).some((newest) => stateOf(newest) === 'kept')) return []
     return [{ project, name, path, isSplit: stored.customMetadata[SPLIT] === String(stored.currentVersion) }]
   })
   return found.flat()
@@ -68,7 +69,11 @@ export function requireNoSplitDeclared(desired: readonly Desired[], actual: read
   const declared = new Set(desired.map(({ address }) => address))
   const split = actual.filter(isEntry).find(({ address, metadata }) => SPLIT in metadata && declared.has(address))
   if (split !== undefined)
-    throw new CommandError('apply-older-checkout', `${plenum('upgrade')} has split ${split.address}, which this checkout still declares`, {
-      hint: `merge the commit of that upgrade, or run ${plenum('upgrade')} on this branch too`,
-    })
+    throw new CommandError(
+      'apply-older-checkout',
+      `${plenum('upgrade')} has split ${split.address}, which this checkout still declares`,
+      {
+        hint: `merge the commit of that upgrade, or run ${plenum('upgrade')} on this branch too`,
+      },
+    )
 }

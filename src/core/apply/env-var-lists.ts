@@ -6,12 +6,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { envVarListsFolder, listsReadBy } from '../../hub/access/env-var-rules.ts'
-import { declaredLists, type ListLine, type ListScope, nextLines } from '../../hub/formats/env-var-list.ts'
+import { declaredLists, type ListLine, type ListScope, nextLines } from '../env-files/list-lines.ts'
 import { type Hub, type HubRole, vaultNameOf } from '../../hub/index.ts'
 import { listSecrets, readPolicy, type VaultClient } from '../../vault/index.ts'
 import { isListedVariable } from '../../vault/listed-variables.ts'
-import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from './vault-record.ts'
-import { unlessDenied } from '../apply/unreadable.ts'
+import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '../records/vault-record.ts'
+import { unlessDenied } from './unreadable.ts'
 
 export interface ListTarget extends RecordTarget {
   readonly client: VaultClient
@@ -58,7 +58,10 @@ async function listsOf({ client, hub, signal }: ListTarget, project?: string): P
   const names = own
     ? [...central, ...own.slice(Number(hub.teams === undefined))]
     : await listSecrets(client, hub.vault.mount, folder, signal)
-  return new Map([...names.map((name): [string, ListLine[]] => [`${folder}/${name}`, []]), ...declaredLists(hub, project)])
+  return new Map([
+    ...names.map((name): [string, ListLine[]] => [`${folder}/${name}`, []]),
+    ...declaredLists(hub, project),
+  ])
 }
 
 /** A new list gets every name of the checkout, or its first reader would lack the older ones. */

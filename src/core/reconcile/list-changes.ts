@@ -1,12 +1,12 @@
 /** Compares the lists of `env_vars` in Vault with plenum.yaml, and publishes them after an apply or an import. */
 import { envVarListsFolder } from '../../hub/access/env-var-rules.ts'
-import { declaredLists, listChanges } from '../../hub/formats/env-var-list.ts'
+import { declaredLists, listChanges } from '../env-files/list-lines.ts'
 import type { Hub } from '../../hub/index.ts'
 import { listEnvVars } from '../../hub/env-var-name.ts'
 import { projectsLeftOut } from '../../hub/project-part.ts'
 import { unlessDenied } from '../apply/index.ts'
 import type { Plan } from '../plan/index.ts'
-import { compareLists, type ListOrder, type ListTarget } from '../records/env-var-lists.ts'
+import { compareLists, type ListOrder, type ListTarget } from '../apply/env-var-lists.ts'
 
 /** In a developer's own store, the lists follow the checked-out branch. */
 export function applyOrder(hub: Hub, project: string | undefined, isPrivate: boolean): ListOrder {
@@ -28,7 +28,9 @@ export function additionOrder(hub: Hub, before: Hub | undefined): ListOrder {
     one === undefined ? [] : [...declaredLists(one).values()].flat().map((line) => JSON.stringify(line))
   const old = new Set(lines(before))
   const changed = new Set(
-    [...declaredLists(hub).values()].flat().flatMap((line) => (old.has(JSON.stringify(line)) ? [] : `${line.project}/${line.name}`)),
+    [...declaredLists(hub).values()]
+      .flat()
+      .flatMap((line) => (old.has(JSON.stringify(line)) ? [] : `${line.project}/${line.name}`)),
   )
   return { isPending: true, scope: ({ project, name }) => changed.has(`${project}/${name}`) }
 }

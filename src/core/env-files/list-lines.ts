@@ -1,10 +1,11 @@
 /** What the lists in Vault should say about the variables under `env_vars`, and how they change. Pure. */
 import type { ListedVariable } from '../../vault/listed-variables.ts'
-import { envVarListPath } from '../access/env-var-rules.ts'
-import type { RolePurpose } from '../access/role.ts'
-import { containersOf, type DeliveredVar, envVarsOf } from '../env-vars.ts'
-import { splitFieldPath } from '../field-path.ts'
-import type { Hub } from '../hub.ts'
+import { envVarListPath } from '../../hub/access/env-var-rules.ts'
+import type { RolePurpose } from '../../hub/access/role.ts'
+import { containersOf, type DeliveredVar, envVarsOf } from '../../hub/env-vars.ts'
+import { splitFieldPath } from '../../hub/field-path.ts'
+import type { Hub } from '../../hub/hub.ts'
+import type { ListChange } from '../plan/plan.ts'
 
 export interface ListLine extends ListedVariable {
   readonly project: string
@@ -17,11 +18,6 @@ export interface ListLine extends ListedVariable {
 
 /** The lines that a command is about. */
 export type ListScope = (line: ListLine) => boolean
-
-export interface ListChange {
-  readonly name: string
-  readonly change: 'added' | 'changed' | 'removed'
-}
 
 const SETTINGS = ['host', 'port', 'schema', 'login']
 
