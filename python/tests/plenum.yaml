@@ -14,10 +14,9 @@ projects:
       limits: { external: true }
     secrets:
       keys: { main: { generate: {} } }
-      airflow_env: { external: true }
     env_vars:
-      API_TOKEN: { secret: airflow_env }
-      KEY_FILE: { secret: airflow_env, as: file }
-      EXEC_ONLY: { secret: airflow_env, to: [] }
+      API_TOKEN: { external: true }
+      KEY_FILE: { external: true, as: file }
+      EXEC_ONLY: { external: true, to: [] }
       DBT_PASSWORD: { connection: orders, field: password }
       DBT_ROLE: { connection: added, field: extra.role }

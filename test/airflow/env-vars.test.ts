@@ -1,7 +1,7 @@
 /** A real Airflow gets the variables under `env_vars` from Vault, with the settings of each role. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { beforeAll, describe, expect, it, vi } from 'vitest'
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { AIRFLOW_LINES, environmentOf, pythonOf, run } from './airflow.helper.ts'
 
@@ -14,12 +14,12 @@ trading:
     region: { value: north, shared: true }
     zone: JST-9
   secrets:
-    airflow_env: { BROKER_TOKEN: { env: BROKER }, BROKER_SALT: { env: BROKER } }
     exchange: { key: { generate: {} } }
   env_vars:
-    BROKER_TOKEN: { secret: airflow_env }
-    BROKER_SALT: { secret: airflow_env }
-    BROKER_FILE: { secret: airflow_env, field: BROKER_SALT, as: file }
+    BROKER_TOKEN: { env: BROKER }
+    BROKER_SALT: { env: BROKER }
+    FOR_SCRIPTS: { env: BROKER, to: [] }
+    BROKER_FILE: { env_var: BROKER_SALT, as: file }
     REGION: { variable: region }
     TZ: { variable: zone }
 analytics:
@@ -38,7 +38,7 @@ requests.Session.send = lambda self, request, **more: reads.extend(request.path_
 import airflow, airflow_local_settings
 from airflow import settings
 settings.task_policy(None)
-print("report", json.dumps({"seen": airflow_local_settings.SEEN, "policy": airflow_local_settings.CALLS, "reads": reads}))
+print("report", json.dumps({"seen": airflow_local_settings.SEEN, "policy": airflow_local_settings.CALLS, "reads": sorted(reads)}))
 `
 /** Deletes the key file's folder before each of two triggers. The second time, someone else has put a folder there. */
 const TRIGGERS = `
@@ -92,7 +92,14 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(report, errors).toEqual({
       seen: { BROKER_TOKEN: 'kanary-broker', REGION: 'north' },
       policy: ['user'],
-      reads: [expect.stringMatching(/region$/), expect.stringMatching(/zone$/), 'projects/trading/airflow_env'],
+      reads: [
+        /region$/,
+        /zone$/,
+        /env-vars\/shared$/,
+        /env-vars\/team-trading$/,
+        /env\/BROKER_SALT$/,
+        /env\/BROKER_TOKEN$/,
+      ].map((path) => expect.stringMatching(path)),
     })
     expect((await start('team-analytics')).report.seen).toEqual({
       DBT_PASSWORD: 'kanary-warehouse',
@@ -119,20 +126,53 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   it('lets no role of Airflow read a secret that is not listed for it', async () => {
     const statusOf = async (role: string, path: string) =>
       (await hub.target.request('GET', `${hub.name}/data/projects/${path}`, { token: await hub.tokenOf(role) })).status
-    expect(await statusOf('team-trading', 'trading/airflow_env')).toBe(200)
+    expect(await statusOf('team-trading', 'trading/env/BROKER_TOKEN')).toBe(200)
+    expect(await statusOf('team-trading', 'trading/container-env/FOR_SCRIPTS')).toBe(403)
     expect(await statusOf('team-trading', 'trading/exchange')).toBe(403)
     for (const role of ['team-analytics', 'airflow-shared'])
-      expect(await statusOf(role, 'trading/airflow_env')).toBe(403)
+      expect(await statusOf(role, 'trading/env/BROKER_TOKEN')).toBe(403)
   })
 
-  it('does not start if Vault rejects the login, and names the variables', async () => {
+  it('does not start if Vault rejects the login', async () => {
     const kwargs = JSON.parse(readFileSync(hub.file('team-trading', 'backend_kwargs.json'), 'utf8'))
     writeFileSync(join(hub.folder, 'wrong.json'), JSON.stringify({ ...kwargs, role_id: 'unknown' }))
     const wrong =
       'for name in ${!AIRFLOW__@}; do [[ $name != *KWARGS* ]] || unset $name; done; AIRFLOW__SECRETS__BACKEND_KWARGS=$(cat wrong.json) AIRFLOW__WORKERS__SECRETS_BACKEND_KWARGS=$(cat wrong.json)'
     const { status, errors, report } = await start('team-trading', wrong)
     expect([status, report]).toEqual([1, null])
-    expect(errors).toMatch(/plenum: cannot read .*BROKER_TOKEN.* from Vault/)
+    expect(errors).toMatch(/plenum: cannot read env_vars from Vault: .* rejected/)
+  })
+
+  it('gives a child the variables and its masks without a request', async () => {
+    const child = `${REPORT}import plenum_env_vars; assert "kanary-broker" in plenum_env_vars.masks`
+    const parent = `import airflow, subprocess, sys; subprocess.run([sys.executable, "-c", ${JSON.stringify(child)}], check=True)`
+    const { status, report, errors } = await start('team-trading', ':', parent)
+    expect([status, report.seen.BROKER_TOKEN, report.reads], errors).toEqual([0, 'kanary-broker', []])
+  })
+
+  it("takes no name from a value's writer, no reserved name from a list, and does not start without its list", async () => {
+    const request = (method: string, path: string, data?: object) =>
+      hub.target.request(method, `${hub.name}/data/${path}`, data && { body: { data } })
+    const [list, entry] = [`plenum/${hub.name}/env-vars/team-trading`, 'projects/trading/env/PGHOST']
+    const before = (await request('GET', list)).body.data.data
+    onTestFinished(() => request('POST', list, before))
+    await request('POST', entry, { value: 'planted' })
+    const lines = ['LD_PRELOAD', '../x', 'LISTED'].map((name) => ({
+      name,
+      path: entry,
+      keys: ['value'],
+      isFile: false,
+      isSecret: false,
+    }))
+    await request('POST', list, { version: 1, json: JSON.stringify({ variables: lines }) })
+    const program =
+      'import airflow, json, os; print("report", json.dumps([k for k, v in os.environ.items() if v == "planted"]))'
+    expect((await start('team-trading', ':', program)).report).toEqual(['LISTED'])
+    await request('DELETE', list)
+    expect(await start('team-trading')).toMatchObject({
+      status: 1,
+      errors: expect.stringContaining('has no list of names'),
+    })
   })
 
   it('sets nothing if a test turns the backend off', async () => {

@@ -38,8 +38,8 @@ projects:
   main:
     connections: { shop: { external: true } }
     variables: { shadowed: { external: true }, empty: { external: true } }
-    secrets: { fernet_key: { external: true }, airflow_env: { external: true } }
-    env_vars: { KEY_FILE: { secret: airflow_env, as: file } }
+    secrets: { fernet_key: { external: true } }
+    env_vars: { KEY_FILE: { external: true, as: file } }
 `,
   )
   const fernetKey = makeKey()
@@ -96,5 +96,5 @@ projects:
   expect(await stored('airflow/variables/shadowed')).toEqual({ value: 'from the backend' })
   expect(await stored('airflow/variables/empty')).toEqual({ value: '' })
   expect(await stored('projects/main/fernet_key')).toEqual({ value: fernetKey })
-  expect(await stored('projects/main/airflow_env')).toEqual({ KEY_FILE: '{"private_key": "canary-own-key-4711"}\n' })
+  expect(await stored('projects/main/env/KEY_FILE')).toEqual({ value: '{"private_key": "canary-own-key-4711"}\n' })
 })

@@ -124,8 +124,8 @@ describe('a terminal', () => {
       await plenum('down')
       hub = sharedHub
     })
-    const listed = '{ A_KEY: { secret: airflow_env }, KEY_FILE: { secret: airflow_env, as: file } }'
-    declare(`project_trading_day: monday\n    secrets: { airflow_env: { external: true } }\n    env_vars: ${listed}`)
+    const listed = '{ A_KEY: { external: true }, KEY_FILE: { external: true, as: file } }'
+    declare(`project_trading_day: monday\n    env_vars: ${listed}`)
     writeFileSync(join(hub, 'key'), 'of-file')
     const first = new Terminal('plenum up --port 0', 200)
     await first.shows(/Enter the values now/)

@@ -56,7 +56,7 @@ it('adopts once, fills a clone, and undoes with the current value', async () => 
   ).toContain(`kanary-clone ${FILES['keys/gcp.json']} ${FERNET_KEY}`)
 
   await user.run(
-    'printf kanary-new | plenum set $(basename $PWD)/airflow_env BUOY_TOKEN --yes; echo LATE_TOKEN=kanary-3 >>.env; plenum adopt --yes; [ ! -s .env ]; plenum adopt --undo --yes',
+    'printf kanary-new | plenum set BUOY_TOKEN --yes; echo LATE_TOKEN=kanary-3 >>.env; plenum adopt --yes; [ ! -s .env ]; plenum adopt --undo --yes',
   )
   expect((await output('cat .env')).split('\n').toSorted()).toEqual([
     'BUOY_TOKEN=kanary-new',

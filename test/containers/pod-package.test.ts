@@ -25,8 +25,7 @@ projects:
     variables: { token: { external: true, shared: true } }
     env_vars: { FOR_ALL: { variable: token } }
   cranes:
-    secrets: { airflow_env: { external: true } }
-    env_vars: { FOR_CRANES: { secret: airflow_env } }
+    env_vars: { FOR_CRANES: { external: true } }
 `
 const folder = mkdtempSync(join(tmpdir(), 'plenum-pod-'))
 let values

@@ -49,7 +49,7 @@ let vault: Awaited<ReturnType<typeof startTlsVault>>
 
 const inProd = (line: string) => `VAULT_ADDR=${vault.address} VAULT_TOKEN=${vault.token} plenum ${line} --trust`
 const setInProd = (value: string) =>
-  ['warehouse password', `${NAME}/container_env LEDGER_TOKEN`]
+  ['warehouse password', 'LEDGER_TOKEN']
     .map((field) => `printf %s ${value} | ${inProd(`set ${field} -e prod --yes`)}`)
     .join('\n')
 

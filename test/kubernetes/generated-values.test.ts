@@ -9,8 +9,7 @@ const { address, NEW, repository, token } = useRepositories()
 
 const KEY = 'made-up-7Hq2xP4m8Zt'
 const withKey = (value = KEY): string => `${HEAD}env:\n  - { name: TILL_API_KEY, value: ${value} }\n`
-const LISTED =
-  '{ main: { secrets: { airflow_env: { external: true } }, env_vars: { TILL_API_KEY: { secret: airflow_env } } } }'
+const LISTED = '{ main: { env_vars: { TILL_API_KEY: { external: true } } } }'
 const laptopHub = (name: string, projects = LISTED): string =>
   hubOf(name, 'environments:\n  dev: { vault: embedded }', projects).replace('"4.8"', '"4.8", backend: plenum')
 const filesIn = (text: string) => parse(parse(text).extraSecrets['plenum-files-prod'].stringData)
@@ -73,12 +72,12 @@ it('stops if the pods would get another value for a listed key, or lose a key fi
   expect(stopped).toMatchObject(failed('Vault has other values for TILL_API_KEY'))
   expect([read('values.yaml'), existsSync(join(cwd, 'values.plenum.yaml'))]).toEqual([withKey(), false])
   expect((await adopt(...NEW, '--overwrite')).status).toBe(0)
-  const stored = await fetch(`${address}/v1/secret/data/projects/till/airflow_env`, {
+  const stored = await fetch(`${address}/v1/secret/data/projects/till/env/TILL_API_KEY`, {
     headers: { 'x-vault-token': token },
   })
-  expect((await stored.json()).data.data.TILL_API_KEY).toBe(KEY)
+  expect((await stored.json()).data.data.value).toBe(KEY)
 
-  write('plenum.yaml', read('plenum.yaml').replace('TILL_API_KEY:', 'KEY_FILE: { secret: airflow_env, as: file }, $&'))
+  write('plenum.yaml', read('plenum.yaml').replace('TILL_API_KEY:', 'KEY_FILE: { external: true, as: file }, $&'))
   expect(await adopt()).toMatchObject(failed('plenum set KEY_FILE -e prod'))
 })
 

@@ -28,7 +28,7 @@ async function openUi(dag?: string) {
     await person.page
       .getByRole('dialog')
       .last()
-      .getByRole('button', { name: /^(?:Save|Remove)/, disabled: false })
+      .getByRole('button', { name: /^(?:Save|Delete|Undelete|Restore)/, disabled: false })
       .click()
     await person.page.getByRole('dialog').first().waitFor({ state: 'detached' })
     expect(await hub.run('status')).toContain('no problems')
@@ -50,16 +50,16 @@ it('pastes five keys with one save, then changes, restores and removes one', asy
   await person.press('Review 5 entries')
   await person.inspects('Mask in task logs')
   await save()
-  const secret = { secret: 'airflow_env' }
+  const secret = { external: true }
   expect(listed()).toEqual({
     ...Object.fromEntries(keys.map((name) => [name, secret])),
     RETRIES: { ...secret, setting: true },
   })
   await person.inspects('SHOP_TOKEN')
-  expect(await person.page.innerText('body')).not.toContain('airflow_env')
+  expect(await person.page.innerText('body')).not.toContain('env/')
 
   await person.press('TILL_KEY')
-  await person.inspects('Given to Airflow')
+  await person.inspects('environment variable')
   await person.enter('Value', `${CANARY}new`)
   await save()
   expect(await got('TILL_KEY')).toBe(`${CANARY}new`)
@@ -71,17 +71,17 @@ it('pastes five keys with one save, then changes, restores and removes one', asy
   await save()
   expect([await got('TILL_KEY'), await got('MAIL_KEY')]).toEqual([`${CANARY}TILL_KEY`, `${CANARY}mail`])
 
-  await person.press('Remove')
-  await person.inspects('Also removes TILL_KEY from env_vars')
+  await person.press('Delete')
+  await person.inspects('Also removes it from')
   await save()
   expect([listed().TILL_KEY, await got('TILL_KEY'), await got('MAIL_KEY')]).toEqual([
     undefined,
     undefined,
     `${CANARY}mail`,
   ])
-  await person.press('Restore version 2')
+  await person.press('Undelete')
   await save()
-  expect([listed().TILL_KEY, await got('TILL_KEY')]).toEqual([secret, `${CANARY}new`])
+  expect([listed().TILL_KEY, await got('TILL_KEY')]).toEqual([secret, `${CANARY}TILL_KEY`])
 })
 
 it('does not call a new variable unused before the DAGs were scanned for it', async () => {
@@ -106,7 +106,7 @@ it("adds a hub's first variable by its name, removes it, and adds another", asyn
     await person.enter('Value', CANARY + name)
     await save()
     expect([Object.keys(listed()), await got(name)]).toEqual([[name], CANARY + name])
-    await person.press('Remove')
+    await person.press('Delete')
     await save()
     expect(listed()).toEqual({})
   }

@@ -397,9 +397,9 @@ describe('environment variables', () => {
   })
 
   it.each([
-    ['FIRST', 'local', 'Also lists FIRST under env_vars'],
-    ['SECOND', 'local', 'Also lists SECOND under env_vars'],
-    ['THIRD', 'company', 'THIRD: { secret: airflow_env }'],
+    ['FIRST', 'local', 'Also declares it as external'],
+    ['SECOND', 'local', 'Also declares it as external'],
+    ['THIRD', 'company', 'plenum declare'],
   ] as const)('lists the new name %s only locally (%s)', async (name, server, text) => {
     const person = await open('edit-trading', server)
     await paste(person, `${name}=${CANARY}\nPATH=/bin`)
@@ -408,8 +408,9 @@ describe('environment variables', () => {
     await person.inspects(text)
     await person.page.getByRole('button', { name: /^Save/ }).click()
     await saved(person)
-    expect(declared('env_vars')[name]).toEqual(server === 'local' ? { secret: 'airflow_env' } : undefined)
+    expect(declared('env_vars')[name]).toEqual(server === 'local' ? { external: true } : undefined)
     await plenum('up --yes')
-    expect(readFileSync(hub.file('team-trading', 'env_vars.json'), 'utf8').includes(name)).toBe(server === 'local')
+    const list = await hub.target.request('GET', `${hub.name}/data/plenum/${hub.name}/env-vars/team-trading`)
+    expect(list.body.data.data.json.includes(name)).toBe(server === 'local')
   })
 })

@@ -8,7 +8,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { envVarListsFolder, listsReadBy } from '../../hub/access/env-var-rules.ts'
 import { declaredLists, type ListLine, type ListScope, nextLines } from '../env-files/list-lines.ts'
 import { type Hub, type HubRole, vaultNameOf } from '../../hub/index.ts'
-import { listSecrets, readPolicy, type VaultClient } from '../../vault/index.ts'
+import { listSecrets, readPolicy, type VaultClient, readSecret, readSecretVersions } from '../../vault/index.ts'
 import { isListedVariable } from '../../vault/listed-variables.ts'
 import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '../records/vault-record.ts'
 import { unlessDenied } from './unreadable.ts'
@@ -48,6 +48,19 @@ function listRecord(path: string): VaultRecord<{ readonly variables: readonly Li
 /** @throws {CommandError | VaultError} */
 export async function readList(at: RecordTarget, path: string): Promise<readonly ListLine[] | undefined> {
   return (await readRecord(listRecord(path), at)).content.variables
+}
+
+/** Returns the names that a list lacked at a time, by Vault's clock. None if Vault has no version that old. @throws {VaultError} */
+export async function namesAddedSince(at: ListTarget, path: string, time: number): Promise<string[]> {
+  const { client, hub, signal } = at
+  const { versions = [] } = (await readSecretVersions(client, hub.vault.mount, path, signal)) ?? {}
+  const then = versions.findLast(({ createdAt }) => createdAt <= time)
+  if (then === undefined || then === versions.at(-1)) return []
+  const old = await readSecret(client, hub.vault.mount, path, { version: then.version, signal })
+  const text = old.kind === 'found' ? String(old.data.reveal()['json']) : undefined
+  return ((await readList(at, path)) ?? []).flatMap(({ name }) =>
+    text?.includes(`"name":"${name}"`) === false ? name : [],
+  )
 }
 
 /** Includes the lists that plenum.yaml no longer needs, so that they are emptied. */

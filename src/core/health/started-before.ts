@@ -1,7 +1,7 @@
-/** Warns of Airflow containers that started before a developer changed one of their environment variables. */
+/** Finds the Airflow containers that started before a developer changed one of their environment variables. */
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import { ENV_VARS_LIST, SKIP_VARIABLE } from '../../airflow/env-vars.ts'
+import { SKIP_VARIABLE } from '../../airflow/env-vars.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -14,7 +14,11 @@ import { MOUNTED } from '../runtime/credential-files.ts'
 import { isReadable } from '../runtime/role-files.ts'
 import { componentOf } from '../workloads/containers.ts'
 import type { CheckContext } from './context.ts'
-import { type Finding, note } from './outcome.ts'
+import { type Finding, problem } from './outcome.ts'
+import { namesAddedSince } from '../apply/env-var-lists.ts'
+import { envVarListPath } from '../../hub/access/env-var-rules.ts'
+import { centralReader } from '../../hub/index.ts'
+import { ifDenied } from './denied.ts'
 
 /** Only `plenum verify` sees what a process has. This compares times, so it needs a Vault with the same clock. */
 export async function startedBeforeChange(
@@ -23,16 +27,15 @@ export async function startedBeforeChange(
 ): Promise<Finding[]> {
   if (session.endpoint.kind === 'remote') return []
   const changes = (await states()).live.flatMap(changesOf)
-  const behind = running
-    .filter((one) => componentOf(one) !== undefined)
-    .flatMap((container) => {
-      const { service, startedAt, variables } = container
-      const skipped = variables.get(SKIP_VARIABLE)?.reveal().split(',') ?? []
-      if (skipped.includes('*')) return []
-      const changed = changes.filter(({ name, at }) => at > startedAt && !skipped.includes(name))
-      if (changed.length === 0 && hasNewerList(container)) return { service, name: 'env_vars' }
-      return changed.map(({ name }) => ({ service, name }))
-    })
+  const behind = []
+  for (const container of running.filter((one) => componentOf(one) !== undefined)) {
+    const { service, startedAt, variables } = container
+    const skipped = variables.get(SKIP_VARIABLE)?.reveal().split(',') ?? []
+    if (skipped.includes('*')) continue
+    const changed = changes.flatMap(({ name, at }) => (at > startedAt ? name : []))
+    const names = changed.length > 0 ? changed : await addedNames(session, container)
+    behind.push(...names.flatMap((name) => (skipped.includes(name) ? [] : { service, name })))
+  }
   if (behind.length === 0) return []
   const names = abridged([...new Set(behind.map(({ name }) => name))], 3)
   const services = [...new Set(behind.map(({ service }) => service))].join(' ')
@@ -42,15 +45,19 @@ export async function startedBeforeChange(
   const hint = hasFolder
     ? `run \`docker compose restart ${services}\``
     : `its containers are not connected yet: run ${plenum('adopt --allow-dirty')}, and follow its steps`
-  return [note(`Airflow started before ${names} changed`, visible(hint))]
+  return [problem(`Airflow started before ${names} changed`, visible(hint))]
 }
 
-/** Another branch changes the list, but no value. A container that started before its folder was filled has waited. */
-function hasNewerList({ mounts, startedAt }: InspectedContainer): boolean {
+/** Another branch lists other names, but changes no value. A container that started before its folder was filled has waited. */
+async function addedNames(
+  session: CheckContext['session'],
+  { mounts, startedAt }: InspectedContainer,
+): Promise<string[]> {
   const folder = mounts.find(({ target }) => target === MOUNTED.target)?.source
-  if (folder === undefined) return false
-  const isNewer = (path: string): boolean => isReadable(path) && statSync(path).mtimeMs > startedAt
-  return isNewer(join(folder, ENV_VARS_LIST)) && !isNewer(join(folder, MOUNTED.environment))
+  const mark = folder && join(folder, MOUNTED.environment)
+  if (!mark || !isReadable(mark) || statSync(mark).mtimeMs > startedAt) return []
+  const list = envVarListPath(session.hub, centralReader(session.hub))
+  return (await namesAddedSince(session, list, startedAt).catch(ifDenied)) ?? []
 }
 
 /** The first version does not count if `up` wrote it: Airflow's containers wait for that. */

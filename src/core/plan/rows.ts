@@ -16,6 +16,7 @@ import {
 } from './plan.ts'
 import { plural } from '../../base/text/plural.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { storedEnvName } from '../../hub/env-var-entry.ts'
 
 export interface Row {
   readonly sign: string
@@ -161,7 +162,9 @@ export function hiddenRow(address: ActualHidden['address']): Row {
 
 function named(address: ActualHidden['address']): { readonly kind: string; readonly id: string } {
   const colon = address.indexOf(':')
-  return { kind: address.slice(0, colon), id: address.slice(colon + 1) }
+  const resource = { kind: address.slice(0, colon), id: address.slice(colon + 1) }
+  const variable = storedEnvName(resource)
+  return variable === undefined ? resource : { kind: 'env', id: variable }
 }
 
 /** Lists the changed fields, for example `password changed; extra.read_only added`. */

@@ -20,7 +20,7 @@ import { askInTurn, teamsByFolder } from './in-turn.ts'
 import { type ProbeOrder, runProbe } from './run.ts'
 import { checkOfObstacle, lookupChecks } from './verdict.ts'
 import { adviceChecks } from './advice.ts'
-import { withPodHint } from './hints.ts'
+import { withPodHint, restartHint } from './hints.ts'
 
 export interface AskOptions extends OperationOptions, Pick<ProbeOrder, 'extension'> {
   readonly key: FingerprintKey
@@ -51,7 +51,7 @@ export async function askAirflow(
     ...found.obstacles.map(checkOfObstacle),
     ...(found.workloads.length === 0 ? [] : lookupChecks(hub, options.lookups, probed, answers)),
     ...adviceChecks(hub, answers),
-  ]
+  ].map((check) => (check.hint === restartHint() ? { ...check, hint: restartHint(found.restart) } : check))
   const isInPods = found.workloads.some(({ isPod }) => isPod)
   return { checks: isInPods ? checks.map(withPodHint) : checks, answers }
 }

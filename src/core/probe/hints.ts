@@ -63,6 +63,11 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
   ],
 })
 
+export function restartHint(command?: string): string {
+  const how = command === undefined ? 'restart Airflow' : `run \`${command}\``
+  return `${how}, because each process reads its environment variables and keys when it starts`
+}
+
 export function usualHint(name: Topic): string {
   return advice()[name][0]
 }

@@ -17,7 +17,7 @@ import { type LookupResult, type Source, subjectOf } from './answer.ts'
 import { type Cause, causesOf, explainFailure } from './causes.ts'
 import type { Probed, WorkloadAnswer } from './combine.ts'
 import { mergeObservations, type Observation } from './observations.ts'
-import { usualHint } from './hints.ts'
+import { usualHint, restartHint } from './hints.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
@@ -129,11 +129,9 @@ function judgeWorkload(hub: Deployment, role: HubRole, answer: WorkloadAnswer): 
   return [...found, observe({ state: 'ok', message: successMessage(answer), hint: null })]
 }
 
-const RESTART = 'restart Airflow, because each process reads its environment variables and keys when it starts'
-
 /** What the running processes have, if a new one gets Vault's value. */
 const RUNNING: Readonly<Record<string, Verdict>> = {
-  old: problem('a running Airflow process has an old value, or none', RESTART),
+  old: problem('a running Airflow process has an old value, or none', restartHint()),
   unseen: notChecked(
     'a running Airflow process does not show its environment variables',
     'check again once it has started. If it has, restart it, and make sure that its start script keeps PYTHONPATH',

@@ -7,12 +7,13 @@ import { isInCheckout } from '../docker/project.ts'
 import { type Docker, DOCKER_ERRORS, type DockerProblem, findDocker } from '../docker/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { containerPython, HIDDEN_SETTINGS } from './container-python.ts'
-import { type ChosenContainers, chooseContainers, type ContainerSearch } from './containers.ts'
+import { type ChosenContainers, chooseContainers, type ContainerSearch, componentOf } from './containers.ts'
 import { launchEnv } from './launch-env.ts'
 import { launchedWorkload } from './launcher.ts'
 import { deployedLocation } from './location.ts'
 import { ownerOf } from './owner.ts'
 import type { FoundWorkloads, Workload } from './workload.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
 
 const STOPPED = /^Error.*(?:container \w+ is (?:not running|restarting|paused)|No such container)/im
 
@@ -75,7 +76,17 @@ function workloadsOf({ docker, containers, chosen, obstacles }: FoundContainers)
       hint: `check that \`docker exec ${id.slice(0, 12)} airflow version\` works, or list Airflow's services in airflow_location.compose.services`,
     }),
   )
-  return { workloads, obstacles }
+  const projects = new Set(
+    containers.flatMap(({ id, project }) => (chosen.some((one) => one.id === id) ? project.name : [])),
+  )
+  const restarts = [...projects].map((name) => {
+    const own = containers.filter((one) => one.project.name === name && one.isRunning && componentOf(one))
+    return [
+      'docker compose -p',
+      ...[name, 'restart', ...new Set(own.map(({ service }) => service))].map(shellQuote),
+    ].join(' ')
+  })
+  return { workloads, obstacles, restart: restarts.join(' && ') || undefined }
 }
 
 export function containerWorkload(

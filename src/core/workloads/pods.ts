@@ -16,6 +16,7 @@ import { taskPodWorkload } from './task-pod.ts'
 import { readTaskPods } from './task-pod-template.ts'
 import type { FoundWorkloads, Obstacle, Workload } from './workload.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
 
 interface PodOptions extends ReleaseOptions {
   /** Leaves out the other teams' pods. */
@@ -42,10 +43,22 @@ const UNFINISHED = 'status.phase!=Succeeded,status.phase!=Failed'
 export async function findPodWorkloads(hub: OpenHub, kubectl: Kubectl, options: PodOptions): Promise<FoundWorkloads> {
   const isWanted = (project: string | undefined): boolean =>
     project === undefined || project === (options.project ?? project)
+  let restart: string | undefined
   const found = await findRelease(hub, kubectl, options)
-    .then((release) => inRelease({ hub, kubectl, release, isWanted, signal: options.signal }))
+    .then((release) => {
+      if (release.namespaces.length === 1) restart = restartCommand(kubectl, release)
+      return inRelease({ hub, kubectl, release, isWanted, signal: options.signal })
+    })
     .catch(unreadable)
-  return { workloads: found.filter(isWorkload), obstacles: found.filter((one) => 'cause' in one) }
+  return { workloads: found.filter(isWorkload), obstacles: found.filter((one) => 'cause' in one), restart }
+}
+
+function restartCommand({ context }: Kubectl, { namespace, workloads }: FoundRelease): string {
+  const controllers = workloads
+    .map(({ controller }) => controller)
+    .filter((one) => /^(?:Deployment|StatefulSet)\//.test(one))
+  const words = ['--context', context, '-n', namespace, 'rollout', 'restart', ...new Set(controllers)]
+  return `kubectl ${words.map(shellQuote).join(' ')}`
 }
 
 /** Returns a running pod of one component. @throws {CommandError} */

@@ -42,4 +42,6 @@ export interface FoundWorkloads {
   /** One for each distinct component, team and configuration. */
   readonly workloads: readonly Workload[]
   readonly obstacles: readonly Obstacle[]
+  /** The command that restarts all of this Airflow, if there is one. */
+  readonly restart?: string | undefined
 }

@@ -15,7 +15,7 @@ import { titleOf } from '../../core/entries/entry.ts'
 import { inSession, type Session } from '../../core/entries/find.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { AccessOptions } from '../../core/runtime/steps.ts'
 import { revokeLoginCredentials, revokeTokensWithPolicies, pathsToRevokeLogin } from './revoke-logins.ts'
@@ -39,6 +39,8 @@ import { addPending, removePending } from '../../core/credentials/pending-revoca
 import { withLease } from '../../core/lease/lease.ts'
 import { isKeptInMemory } from '../../core/entries/alert-list.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
+import { listEnvVars } from '../../hub/env-var-name.ts'
+import { envFileWith } from '../../core/entries/outside-vault.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
   /** Performs a dry run, with no changes and no confirmation prompt. Default false. */
@@ -182,9 +184,16 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (!(await rememberValues(session, scope))) return [valuesNotRecorded()]
   const inForce = [scope, ...blocksOf(scope.policies)].map(({ of }) => of)
   const others = await fieldsWithRevokedValues(session, (names) => !names.some((one) => inForce.includes(one)))
-  return others.length === 0
-    ? []
-    : [`a revoked value is also stored in ${abridged(others, 8)}: revoke those entries too`]
+  const inFiles = listEnvVars(scope.owned.flatMap(({ declared }) => (declared?.external ? declared : []))).flatMap(
+    ({ name }) => {
+      const file = envFileWith(session, name)
+      return file === undefined
+        ? []
+        : `${shown(file)} still sets ${name}, so Compose and whatever else loads that file KEEP its value`
+    },
+  )
+  if (others.length === 0) return inFiles
+  return [`a revoked value is also stored in ${abridged(others, 8)}: revoke those entries too`, ...inFiles]
 }
 
 /**

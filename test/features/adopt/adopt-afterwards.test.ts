@@ -64,7 +64,7 @@ it.each([
 ])('fills a clone without history from %s', async (_, dotenv, env) => {
   const key = '{"private_key": "own-5"}'
   const clone = project({ ...filesOf(await adopted()), '.env': dotenv, 'keys/gcp.json': key })
-  const listed = ['API_TOKEN', 'TUG_TOKEN', 'GCP_KEY'].map((name) => `quay/airflow_env ${name}`)
+  const listed = ['API_TOKEN', 'TUG_TOKEN', 'GCP_KEY'].map((name) => `${name} value`)
   expect(await valuesAfterUp(clone, env, 'sea host', 'sea password', ...listed)).toEqual([
     'live',
     'own-1',
@@ -95,9 +95,9 @@ it('reads a stored record, but no key file outside the project', async () => {
 async function undoAfterChanges(files) {
   const folder = await adopted(files)
   await run(folder, 'set sea password --yes', { input: 'kanary-new-1' })
-  await run(folder, 'set quay/airflow_env API_TOKEN --yes', { input: 'kanary-new-3' })
-  await run(folder, 'set quay/airflow_env TUG_TOKEN --yes', { input: 'kanary-new-3' })
-  await run(folder, 'set quay/airflow_env GCP_KEY --yes', { input: '{"private_key": "kanary-new-4"}' })
+  await run(folder, 'set API_TOKEN --yes', { input: 'kanary-new-3' })
+  await run(folder, 'set TUG_TOKEN --yes', { input: 'kanary-new-3' })
+  await run(folder, 'set GCP_KEY --yes', { input: '{"private_key": "kanary-new-4"}' })
   await run(folder, 'adopt --undo --yes')
   return filesOf(folder)
 }
@@ -134,14 +134,14 @@ it('leaves a replaced secret empty although a later adoption moved it', async ()
   await adoptAssumingTrial(folder, { ...YES, except: ['B_TOKEN'] })
   writeFileSync(join(folder, 'plenum.yaml'), filesOf(folder)['plenum.yaml'].replace(/^adopt_except:.*\n/m, ''))
   await adoptAssumingTrial(folder, { ...YES, allowDirty: true })
-  await run(folder, 'set quay/airflow_env B_TOKEN --yes', { input: 'kanary-new' })
+  await run(folder, 'set B_TOKEN --yes', { input: 'kanary-new' })
   await run(folder, 'adopt --undo --yes')
   expect(filesOf(folder)['.env']).toBe('A_TOKEN=kanary-1\nB_TOKEN=\n')
 })
 
 it.each(['0', '!', '@2', ' x'])('keeps a new value that is the old one followed by %j', async (more) => {
   const folder = await adopted()
-  await run(folder, 'set quay/airflow_env NEXT_TOKEN --yes', { input: `kanary-new-3${more}` })
+  await run(folder, 'set NEXT_TOKEN --yes', { input: `kanary-new-3${more}` })
   await run(folder, 'adopt --undo --yes')
   expect(filesOf(folder)['.env']).toContain(`kanary-new-3${more}`)
 })
@@ -160,7 +160,7 @@ it('starts a clone that leaves a variable empty, and fills it later', async () =
     text: expect.stringContaining('has no value for A_TOKEN'),
   })
   expect((await plenumIn(clone, 'exec', '--', 'printenv', 'A_TOKEN')).status).toBe(0)
-  expect(await valuesAfterUp(clone, { A_TOKEN: 'own' }, 'quay/airflow_env A_TOKEN')).toEqual(['own'])
+  expect(await valuesAfterUp(clone, { A_TOKEN: 'own' }, 'A_TOKEN value')).toEqual(['own'])
 })
 
 it('remembers COMPOSE_ENV_FILES for the undo', async () => {
@@ -170,7 +170,7 @@ it('remembers COMPOSE_ENV_FILES for the undo', async () => {
     'docker/compose.yaml': `services:\n  scheduler: { ${IMAGE}, environment: [A_TOKEN] }\n`,
   })
   await adoptAssumingTrial(folder, { ...YES, processEnv: { ...process.env, COMPOSE_ENV_FILES: join(folder, '.env') } })
-  await run(folder, 'set quay/airflow_env A_TOKEN --yes', { input: 'kanary-new' })
+  await run(folder, 'set A_TOKEN --yes', { input: 'kanary-new' })
   await run(folder, 'adopt --undo --yes')
   expect(filesOf(folder)['.env']).toBe('A_TOKEN=kanary-new\n')
 })

@@ -60,7 +60,7 @@ it("moves each container's secrets to its project once, and undoes that", async 
   expect(await adoptAssumingTrial(folder, YES)).toMatchObject({ adopted: true, secrets: { total: 2, stayed: [] } })
   expect(JSON.stringify(filesOf(folder))).not.toContain('kanary')
   expect(parse(filesOf(folder)['plenum.yaml']).projects.tugs.env_vars).toEqual({
-    TUG_PASSWORD: { secret: 'container_env', to: ['tugs'] },
+    TUG_PASSWORD: { external: true, to: ['tugs'] },
   })
   expect(delivered(folder)).toEqual([`API_TOKEN=${SECRET}`, `TUG_PASSWORD=${OTHER}`])
   expect(await adoptAssumingTrial(folder, YES)).toMatchObject({
@@ -71,7 +71,7 @@ it("moves each container's secrets to its project once, and undoes that", async 
   for (const place of [folder, project(filesOf(folder))])
     for (const line of ['doctor --no-tools', 'import compose compose.yaml --dry-run'])
       expect((await plenumIn(place, ...line.split(' '))).text).not.toMatch(/compose\/env|env_file|TUG_PASSWORD/)
-  const access = (await plenumIn(folder, 'access', 'tugs/container_env')).text
+  const access = (await plenumIn(folder, 'access', 'TUG_PASSWORD')).text
   expect([/project-tugs/.test(access), /airflow|cranes/.test(access)], access).toEqual([true, false])
   const outside = realpathSync(envFile(folder, 'tugs@tugs'))
   await undoAdoption(folder, YES)
@@ -81,7 +81,7 @@ it("moves each container's secrets to its project once, and undoes that", async 
 it('keeps a newer value at the undo, and does not give it to Airflow', async () => {
   const folder = project(TEAMS)
   await adoptAssumingTrial(folder, YES)
-  const set = await runPlenum(['set', 'cranes/container_env', 'API_TOKEN', '--yes'], {
+  const set = await runPlenum(['set', 'API_TOKEN', '--yes'], {
     cwd: folder,
     env: { HOME: work },
     input: 'kanary-new-1',
@@ -102,37 +102,37 @@ it("fills a clone from each service's own variables", async () => {
 })
 
 it.each([
-  ['Airflow gets it too', ['  env_file: .env', APP], {}, 'airflow_env, to: [airflow, app]'],
+  ['Airflow gets it too', ['  env_file: .env', APP], {}, 'external: true, to: [airflow, app]'],
   [
     'its code is mounted',
     ['app: { image: node, volumes: ["./app:/app"], env_file: .env }'],
     {},
-    'container_env, to: [app]',
+    'external: true, to: [app]',
   ],
   [
     'two services share an anchor',
     ['app: &app\n    build: app\n    environment: [API_TOKEN]', 'job:\n    <<: *app'],
     {},
-    'container_env, to: [app, job]',
+    'external: true, to: [app, job]',
   ],
   [
     'another project lists the name',
     [APP],
     { 'plenum.yaml': hub(`${listing('tugs', 'airflow')}  app:\n    variables:\n      mode: fast\n`) },
-    'container_env, to: [app]',
+    'external: true, to: [app]',
   ],
   [
     'a stock image needs it',
     [APP, 'store: { image: postgres, environment: [API_TOKEN] }'],
     {},
-    'container_env, to: [app, store]',
+    'external: true, to: [app, store]',
   ],
-  ['the service is a built database', [APP.replace('app', 'postgres')], {}, 'container_env, to: [postgres]'],
+  ['the service is a built database', [APP.replace('app', 'postgres')], {}, 'external: true, to: [postgres]'],
   [
     "the service is Airflow's database",
     ['  environment:\n      AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: postgresql://app/airflow', APP],
     {},
-    'container_env, to: [app]',
+    'external: true, to: [app]',
   ],
 ])('moves a secret if %s', async (_, services, files, item) => {
   const { secrets, diff } = await plan(services, files)

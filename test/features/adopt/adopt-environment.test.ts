@@ -45,7 +45,7 @@ it('moves the secret, and leaves the code, the setting and the sample', async ()
   })
   expect(files.map(({ path }) => path)).toEqual(['.env', 'compose.yaml', 'plenum.yaml'])
   expect(diff('.env').split('\n').slice(3)).toEqual(['-BUOY_TOKEN=…'])
-  expect(diff('plenum.yaml')).toContain('BUOY_TOKEN: { secret: airflow_env }')
+  expect(diff('plenum.yaml')).toContain('BUOY_TOKEN: { external: true }')
 })
 
 it.each([

@@ -54,7 +54,7 @@ it.each(["'${OTHER}'", "'Bearer {{ var.value.token }}'", "'$(cat /run/secrets/bu
 
 it('leaves the time zone and the locale in the file, even if plenum.yaml lists them', async () => {
   const early = 'TZ=Europe/Berlin\nLANG=de_DE.UTF-8\n'
-  const names = ['TZ', 'LANG', 'ZONE'].map((name) => `${name}: { secret: airflow_env }`)
+  const names = ['TZ', 'LANG', 'ZONE'].map((name) => `${name}: { external: true }`)
   const { after } = await adopted({
     '.env': `${BASE['.env']}ZONE=north\n${early}`,
     'plenum.yaml': `version: 1
@@ -62,7 +62,6 @@ hub: buoy
 airflow: { version: "3.3", provider: "4.8" }
 projects:
   buoy:
-    secrets: { airflow_env: { external: true } }
     env_vars: { ${names} }
 `,
   })
@@ -98,7 +97,7 @@ it.each([
   ['runs a command of Airflow', `${IMAGE}, command: bash -c "airflow db migrate", env_file: .env`, undefined],
 ])('delivers as before if another service %s', async (_, service, to) => {
   const { listed } = await adopted({ ...more(`  other: { ${service} }`), 'job.py': 'load_dotenv()\n' })
-  expect(listed.BUOY_TOKEN).toEqual({ secret: 'airflow_env', to })
+  expect(listed.BUOY_TOKEN).toEqual({ external: true, to })
 })
 
 it("keeps giving a connection's variable to another container, or leaves it without the trial", async () => {
@@ -119,7 +118,7 @@ it('moves a key file with a relative path that other services share', async () =
     '.env': env,
     'keys/gcp.json': KEY,
   })
-  expect([after['.env'], listed.GOOGLE_APPLICATION_CREDENTIALS]).toEqual([env, { secret: 'airflow_env', as: 'file' }])
+  expect([after['.env'], listed.GOOGLE_APPLICATION_CREDENTIALS]).toEqual([env, { external: true, as: 'file' }])
 })
 
 it.each([
@@ -157,7 +156,7 @@ it('lists the other readers before it asks, and serves a name that only they use
   expect(text).toMatch(
     /use:\n +Makefile +plenum exec -- make\n.*plenum exec -- bash 'ops\/a b.sh'\n.*read.py +\(no command.*\nTo keep/,
   )
-  expect((await adopted(files)).listed.BUOY_TOKEN).toEqual({ secret: 'airflow_env', field: 'API_TOKEN', to: [] })
+  expect((await adopted(files)).listed.BUOY_TOKEN).toEqual({ env_var: 'API_TOKEN', to: [] })
 })
 
 it("gives Astro's parse the variables, and advises no command that needs a remote Vault", async () => {

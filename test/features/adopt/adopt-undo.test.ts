@@ -1,6 +1,5 @@
 /** Tests `plenum adopt --undo` after a value was replaced or the folder moved. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs'
-import { basename } from 'node:path'
 import { expect, it } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import {
@@ -43,8 +42,7 @@ it('keeps the current values, also where code reads them from the environment', 
     'dags/sea.py': dagWith('post(os.environ["SEA_HOST"], os.environ["SEA_USER"], os.environ["SEA_PASSWORD"])'),
   }
   const folder = project(files)
-  const secret = `${basename(folder).toLowerCase()}/airflow_env`
-  await undoAfterSetting(folder, 'gate_token', `${secret} PIT_TOKEN`, `${secret} SEA_PASSWORD`, 'tide password')
+  await undoAfterSetting(folder, 'gate_token', 'PIT_TOKEN', 'SEA_PASSWORD', 'tide password')
   expect(filesOf(folder)).toEqual({ ...files, '.env': files['.env'].replaceAll(/kanary-\d/g, 'kanary-new') })
 })
 

@@ -1,7 +1,7 @@
 /** Plenum finds values that are not in the project's files: in git's history, and in Airflow's database. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import {
@@ -59,7 +59,7 @@ it.each([
   }
   const fields = [
     'gate_token --reveal value',
-    `${basename(folder).toLowerCase()}/airflow_env --reveal PIT_TOKEN`,
+    'PIT_TOKEN --reveal value',
     'tide --reveal password',
     'zone_token --reveal value',
   ]

@@ -24,11 +24,9 @@ projects:
       use_mocks: { external: true }
       laptop_only: { external: true }
       region: eu
-    secrets:
-      airflow_env: { external: true }
     env_vars:
-      FEED_TOKEN: { secret: airflow_env }
-      MAIL_TOKEN: { secret: airflow_env }
+      FEED_TOKEN: { external: true }
+      MAIL_TOKEN: { external: true }
 `
 const COMPOSE = `services:
   scheduler: { image: "apache/airflow:3.4.1", command: scheduler, env_file: .env }
@@ -37,7 +35,8 @@ const LAPTOP = {
   'airflow/connections/shop': { conn_uri: 'postgres://clerk:canary-laptop-shop-4711@db/shop' },
   'airflow/variables/use_mocks': { value: 'true' },
   'airflow/variables/laptop_only': { value: 'canary-laptop-only-4711' },
-  'projects/main/airflow_env': { FEED_TOKEN: 'canary-laptop-feed-4711', MAIL_TOKEN: 'canary-both-mail-4711' },
+  'projects/main/env/FEED_TOKEN': { value: 'canary-laptop-feed-4711' },
+  'projects/main/env/MAIL_TOKEN': { value: 'canary-both-mail-4711' },
 }
 const OWN = `SHOP_PASSWORD=canary-own-shop-4711
 AIRFLOW_VAR_USE_MOCKS=false
@@ -130,10 +129,11 @@ it('the first `up -e` stops before it links, whatever --yes says, and `adopt -e`
   expect(searchFolder(searchFor(['canary-own-shop-4711', 'canary-own-feed-4711']), host.home)).toEqual([])
   expect(await stored('airflow/variables/use_mocks')).toEqual({ value: 'false' })
   expect(await stored('airflow/connections/shop')).toMatchObject({ host: 'db', password: 'canary-own-shop-4711' })
-  expect(await stored('projects/main/airflow_env')).toEqual({
+  for (const [name, value] of Object.entries({
     FEED_TOKEN: 'canary-own-feed-4711',
     MAIL_TOKEN: 'canary-both-mail-4711',
-  })
+  }))
+    expect(await stored(`projects/main/env/${name}`)).toEqual({ value })
   expect(JSON.parse((await run('adopt --yes --json -q')).replace(/}\n[^{}]*$/, '}'))).toMatchObject({
     status: 'unchanged',
     adopted: true,
@@ -181,7 +181,7 @@ it('a new production has nothing to compare', async () => {
 
 it('a listed variable that Vault lacks would vanish, and an entry that nothing declares would win', async () => {
   const { run, request } = await production('MAIL_TOKEN=canary-own-mail-4711\nAIRFLOW_VAR_STRAY=own\n')
-  await request('projects/main/airflow_env', { FEED_TOKEN: 'canary-laptop-feed-4711' })
+  await request('projects/main/env/MAIL_TOKEN', { other: 'field' })
   await request('airflow/variables/stray', { value: 'other' })
   expect(await run('up --yes', 1)).toContain(
     'other values for variable stray. Vault lacks MAIL_TOKEN, which would vanish',
@@ -199,10 +199,11 @@ it('never brings back a value that was replaced or revoked, but copies the other
   const said = await run('adopt --yes --overwrite', 1)
   expect(said).toMatch(/FEED_TOKEN was not copied: .* replaced or revoked[^]*connection shop was not copied/)
   expect(await stored('airflow/connections/shop')).toMatchObject({ password: 'canary-newer-shop-4711' })
-  expect(await stored('projects/main/airflow_env')).toEqual({
+  for (const [name, value] of Object.entries({
     FEED_TOKEN: 'canary-newer-feed-4711',
     MAIL_TOKEN: 'canary-own-mail-4711',
-  })
+  }))
+    expect(await stored(`projects/main/env/${name}`)).toEqual({ value })
 
   const second = await production()
   await second.run('adopt --yes --overwrite')
@@ -238,17 +239,17 @@ it('writes neither of two names that share a field and differ, and names the sec
 AIRFLOW_VAR_SLACK_TOKEN=canary-Zq7Xw2Lm9Rt4Kp8v
 PAGER_TOKEN=canary-Yp6Wv1Kl8Qs3Jo7u
 `)
-  const listed =
-    '      TWIN_TOKEN: { secret: airflow_env, field: MAIL_TOKEN }\n      AIRFLOW_VAR_SLACK_TOKEN: { secret: airflow_env }\n'
+  const listed = '      TWIN_TOKEN: { env_var: MAIL_TOKEN }\n      AIRFLOW_VAR_SLACK_TOKEN: { external: true }\n'
   appendFileSync(at('plenum.yaml'), listed)
   const said = await run('adopt --yes --overwrite', 1)
   expect(said.match(/\w+(?= was not copied)/g)).toEqual(['TWIN_TOKEN'])
   expect(said).toContain('the same field as MAIL_TOKEN')
-  expect(await stored('projects/main/airflow_env')).toEqual({
+  for (const [name, value] of Object.entries({
     FEED_TOKEN: 'canary-own-feed-4711',
     MAIL_TOKEN: 'canary-both-mail-4711',
     AIRFLOW_VAR_SLACK_TOKEN: 'canary-Zq7Xw2Lm9Rt4Kp8v',
-  })
+  }))
+    expect(await stored(`projects/main/env/${name}`)).toEqual({ value })
   expect(await stored('airflow/variables/slack_token')).toBeUndefined()
 
   writeFileSync(at('plenum.yaml'), readFileSync(at('plenum.yaml'), 'utf8').replace(', field: MAIL_TOKEN', ''))

@@ -331,7 +331,7 @@ it('warns that the next apply would delete a restored entry that is no longer de
   await run(`why ${id}`)
 })
 
-it.each(['--overwrite', '--entry trading/airflow_env'])(
+it.each(['--overwrite', '--entry TILL_KEY'])(
   'does not bring a revoked variable back in a restore with %s',
   async (flags) => {
     const { place, how, open, run, restore } = await running()
@@ -341,7 +341,6 @@ it.each(['--overwrite', '--entry trading/airflow_env'])(
     await run('revoke TILL_KEY --yes')
     if (flags === '--overwrite') await run('down')
     await run(`${restore} ${flags} --yes`, flags === '--overwrite' ? 0 : 1)
-    expect(await run('show TILL_KEY --reveal', 1)).toContain('has no value')
-    expect(await run('show MAIL_KEY --reveal')).toBe('planted-MAIL_KEY\n')
+    expect((await run('run -- env')).match(/planted-\w+_KEY/g)).toEqual(['planted-MAIL_KEY'])
   },
 )

@@ -21,10 +21,8 @@ projects:
       orders: { external: true }
     variables:
       region: north
-    secrets:
-      airflow_env: { external: true }
     env_vars:
-      API_KEY: { secret: airflow_env }
+      API_KEY: { external: true }
 `
 const URI = 'postgres://clerk:planted-password@db.invalid/orders'
 const UP = 'up --detach --port 0'
@@ -56,7 +54,7 @@ beforeEach(async () => {
   place = newPlace()
   write('plenum.yaml', HUB)
   await run('add connection orders --yes --from-file -', { input: URI })
-  await run('add secret airflow_env --yes', { input: '{"API_KEY": "planted-key"}' })
+  await run('add env API_KEY --yes', { input: 'planted-key' })
   await run(UP)
 })
 
@@ -93,7 +91,7 @@ const PROBLEMS: Problem[] = [
     name: "a teammate's new environment variable",
     async cause() {
       await run('down')
-      declare('env_vars', 'MAIL_KEY: { secret: airflow_env }')
+      declare('env_vars', 'MAIL_KEY: { external: true }')
     },
     says: 'MAIL_KEY has no value',
     input: 'planted-mail',

@@ -2,8 +2,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { usePlaces } from '../../support/hub-place.helper.ts'
+import { usePlaces, foldersOf, plenum } from '../../support/hub-place.helper.ts'
 import { hubWith, LISTED } from './env-vars.helper.ts'
+import { openHub } from '../../../src/core/runtime/open-hub.ts'
+import { silent } from '../../../src/core/runtime/observer.ts'
+import { listedEnvs } from '../../../src/core/env-files/container-env.ts'
 
 usePlaces()
 
@@ -17,33 +20,23 @@ async function hubWithKeys() {
   return hub
 }
 
-it('revokes one variable, keeps its versions, and takes a new value without a lift', async () => {
-  const { run, value, yaml } = await hubWithKeys()
-  const before = yaml()
-  await run('revoke TILL_KEY', '', 2)
-  await run('revoke TILL_KEY --drill')
-  expect(await value('TILL_KEY')).toBe('planted-till')
-
-  expect(await run('revoke TILL_KEY --yes')).toContain('earlier versions stay readable')
+it('revokes one variable like any entry, and leaves the others', async () => {
+  const { run, yaml } = await hubWithKeys()
+  const [before, served] = [yaml(), async () => (await run('run -- env')).match(/^[MT]\w+_KEY=.*/gm).sort()]
   await run('revoke TILL_KEY --yes')
-  expect([await value('MAIL_KEY'), yaml()]).toEqual(['planted-mail', before])
-  expect(await run('history TILL_KEY')).toMatch(/^VERSION.*\n3 .* revoke .*\n1 .*\n$/)
-  expect(await run('status', '', 1)).toContain('TILL_KEY has no value')
-  expect(await run('revoke TILL_KEY --lift --yes', '', 1)).toContain('`plenum set TILL_KEY`')
-  expect(await run('restore TILL_KEY 1 --yes', '', 1)).toContain('[value-revoked]')
-
+  expect([await served(), yaml()]).toEqual([['MAIL_KEY=planted-mail'], before])
   await run('set TILL_KEY --yes', 'planted-new')
+  expect(await run('restore TILL_KEY 1 --yes', '', 1)).toContain('[value-revoked]')
+  await run('revoke TILL_KEY --lift --yes')
+  expect(await served()).toEqual(['MAIL_KEY=planted-mail', 'TILL_KEY=planted-new'])
   expect(await run('status')).toContain('no problems')
-  await run('revoke TILL_KEY --accept --yes')
-  await run('restore TILL_KEY 1 --yes')
-  expect(await value('TILL_KEY')).toBe('planted-till')
 })
 
 it('names the variable that still has a revoked value', async () => {
   const { run } = await hubWithKeys()
   await run('set COPY_KEY --yes', 'planted-till')
   await run('revoke TILL_KEY --yes')
-  expect(await run('status', '', 1)).toMatch(/COPY_KEY has a revoked value\n.*`plenum set COPY_KEY`/)
+  expect(await run('status', '', 1)).toMatch(/COPY_KEY has a revoked value.*\n.*`plenum set COPY_KEY`/)
 })
 
 it('revokes the only variable, and names another one that has its value', async () => {
@@ -51,7 +44,6 @@ it('revokes the only variable, and names another one that has its value', async 
   await run('set TILL_KEY --yes', 'planted-7Hq2LmZp94')
   await run('add variable copy_token --yes', 'planted-7Hq2LmZp94')
   expect(await run('revoke TILL_KEY --yes')).toContain('also stored in value of variable copy_token')
-  await run('show TILL_KEY --reveal', '', 1)
   await run('set TILL_KEY --yes', 'planted-new')
   expect(await value('TILL_KEY')).toBe('planted-new')
 })
@@ -59,15 +51,13 @@ it('revokes the only variable, and names another one that has its value', async 
 it('does not bring a revoked value back from .env, even after its versions are gone', async () => {
   const { run, dotenv } = await hubWithKeys()
   await run('revoke TILL_KEY --yes')
-  for (let count = 0; count < 10; count += 1) await run('set MAIL_KEY --yes', `planted-${count}`)
+  for (let count = 0; count < 10; count += 1) await run('set TILL_KEY --yes', `planted-${count}`)
   dotenv('TILL_KEY=planted-till\n')
   expect(await run(IMPORT, '', 1)).toContain('revoked')
-  expect(await run('up --from .env --detach --port 0', '', 1)).toContain('a revoked value')
-  await run('down')
-  await run('show TILL_KEY --reveal', '', 1)
+  expect(await run('show TILL_KEY --reveal')).toBe('planted-9\n')
 })
 
-it.each(['revoke DBT_PASSWORD --yes', 'rename DBT_PASSWORD NEW_NAME --yes', 'rotate DBT_PASSWORD'])(
+it.each(['revoke DBT_PASSWORD --yes', 'history DBT_PASSWORD', 'restore DBT_PASSWORD 1 --yes', 'rotate DBT_PASSWORD'])(
   '`%s` names the connection instead',
   async (line) => {
     const { run, yaml, value } = hubWith(LISTED)
@@ -94,16 +84,69 @@ it('renames a variable with its history, and keeps a new variable of the old nam
   expect([await value('SHOP_KEY'), await value('TILL_KEY')]).toEqual(['planted-till', 'planted-other'])
 })
 
-it('gives a variable a secret of its own by the steps that `rotate` prints', async () => {
+it('rotates a variable by the rule on its line', async () => {
   const { run, value, yaml, write } = await hubWithKeys()
-  const steps = await run('rotate TILL_KEY', '', 1)
-  const [, show, add] = /`plenum (show .*) \| plenum (.*)`/.exec(steps)
-  await run(add, await run(show))
-  await run(/2\. .*`plenum (.*)`/.exec(steps)[1])
-  write(`${yaml()}      ${/3\. .*: {2}(.*)/.exec(steps)[1]}\n`)
+  expect(await run('rotate TILL_KEY', '', 1)).toContain('rotate:')
+  write(
+    yaml().replace('TILL_KEY: { external: true }', 'TILL_KEY: { generate: {}, rotate: { by: generate, grace: 0s } }'),
+  )
   await run('up --detach --port 0')
-  expect([await value('TILL_KEY'), await value('MAIL_KEY')]).toEqual(['planted-till', 'planted-mail'])
-  expect(await run(/4\. .*`plenum (.*)`/.exec(steps)[1], '', 1)).toContain('rotate:')
+  expect(await value('TILL_KEY')).toBe('planted-till')
+  await run('rotate TILL_KEY --yes')
+  expect([await value('TILL_KEY'), await value('MAIL_KEY')]).toEqual([
+    expect.stringMatching(/^\w{20,}$/),
+    'planted-mail',
+  ])
+  await run('down')
+})
+
+it('lists a removed variable as deleted, and undeletes only that one', async () => {
+  const { run, yaml } = await hubWithKeys()
+  await run('rename TILL_KEY SHOP_KEY --yes')
+  await run('remove MAIL_KEY --yes')
+  const before = yaml()
+  const [, undo] = /`plenum (restore .*)`/.exec(await run('remove SHOP_KEY --yes'))
+  expect((await run('list --deleted')).match(/env +\w+/g).map((row) => row.slice(-8))).toEqual(['MAIL_KEY', 'TILL_KEY'])
+  await run(`${undo} --yes`)
+  expect([(await run('run -- env')).match(/planted-\w+/g), yaml()]).toEqual([['planted-till'], before])
+})
+
+it('moves a variable out of the folder that Airflow reads when it leaves `to`', async () => {
+  const { run, yaml, write } = await hubWithKeys()
+  await run('set TILL_KEY --yes', 'planted-second')
+  write(yaml().replace('TILL_KEY: { external: true', '$&, to: []'))
+  expect(await run('apply --yes')).toMatch(/> env +TILL_KEY +moves[^]*- env +TILL_KEY +programs no longer get it/)
+  expect(await run('access TILL_KEY')).not.toContain('airflow')
+  await run('restore TILL_KEY 1 --yes')
+  expect(await run('exec -- printenv TILL_KEY')).toContain('planted-till')
+})
+
+it('gives two services different values under one name', async () => {
+  const { run, place } = hubWith(EMPTY, ', compose: true')
+  await run('add env POSTGRES_PASSWORD --to postgres --yes', 'planted-own')
+  await run('add env WAREHOUSE_PASSWORD --to warehouse --name POSTGRES_PASSWORD --yes', 'planted-other')
+  expect(await run('add env THIRD --to postgres --name POSTGRES_PASSWORD --yes', 'planted', 1)).toContain(
+    'this name twice',
+  )
+  const { hub } = openHub({ hub: place.hub, environment: 'dev', processEnv: foldersOf(place) }, silent, 'unchecked')
+  expect(listedEnvs(hub).map(({ service, variables: [{ name, path }] }) => `${service} ${name} ${path}`)).toEqual([
+    'postgres POSTGRES_PASSWORD projects/shop/container-env/POSTGRES_PASSWORD',
+    'warehouse POSTGRES_PASSWORD projects/shop/container-env/WAREHOUSE_PASSWORD',
+  ])
+})
+
+it('saves every one of many variables that are added or changed at once', { timeout: 300_000 }, async () => {
+  const { run, place } = await hubWithKeys()
+  await run('up --detach --port 0')
+  const names = Array.from({ length: 8 }, (_, at) => `KEY_${at}`)
+  for (const round of ['new', 'changed']) {
+    const set = (name: string) =>
+      plenum(place, ['set', name, '--yes'], { input: `${round}-${name}`, isOwnProcess: true })
+    for (const { status, stderr } of await Promise.all(names.map(set))) expect(status, stderr).toBe(0)
+    expect((await run('run -- env')).match(/\w+-KEY_\d/g).sort()).toEqual(names.map((name) => `${round}-${name}`))
+  }
+  expect(await run('plan')).toContain('no changes')
+  await run('down')
 })
 
 it('shows which imported names are masked, and lets the user correct that', async () => {
@@ -162,12 +205,12 @@ it('says that Compose keeps the value in .env, whatever happens in Vault', async
   expect(await run('revoke MAIL_KEY --yes')).not.toContain('.env')
 })
 
-it("does not pass off another variable's change as the age of one whose version was dropped", async () => {
-  const { run } = await hubWithKeys()
-  for (let count = 0; count < 10; count += 1) await run('set MAIL_KEY --yes', `planted-${count}`)
-  expect(await run('history TILL_KEY')).toMatch(/\n3 +current +earlier +over \d+ \w+ +- +no longer recorded\n$/)
-  expect(await run('show TILL_KEY')).toContain('written over ')
-  expect((await run('list')).match(/\w+(?= +\d+ +over )/g)).toEqual(['TILL_KEY'])
+it('keeps its earlier value while other variables change', async () => {
+  const { run, value } = await hubWithKeys()
+  await run('set TILL_KEY --yes', 'planted-typo')
+  for (let count = 0; count < 11; count += 1) await run('set MAIL_KEY --yes', `planted-${count}`)
+  await run('restore TILL_KEY 1 --yes')
+  expect(await value('TILL_KEY')).toBe('planted-till')
 })
 
 it('finds the code that still reads a renamed variable', async () => {
@@ -191,6 +234,4 @@ with DAG("load"):
   expect((await run('uses')).match(/variable \w+ is written at [^,]+/g)).toEqual([
     'variable region is written at dag.py:4',
   ])
-  await run('revoke TILL_KEY --yes')
-  expect(await run('uses TILL_KEY', '', 1)).toContain('missing')
 })

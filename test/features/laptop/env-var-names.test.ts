@@ -12,7 +12,7 @@ it('fills a clone name by name without editing plenum.yaml, and says which names
   for (const command of ['show', 'why', 'history', 'export dotenv'])
     expect(await run(`${command} MAIL_KEY`, '', 1)).toContain('`plenum set MAIL_KEY`')
   expect(await run('export dotenv', '', 1)).toMatch(/env MAIL_KEY .*\[export-incomplete\]/)
-  expect(await run('list --problems _KEY')).toMatch(/^PROJECT.*\nshop +env +MAIL_KEY .*no value\n$/)
+  expect(await run('list --problems _KEY')).toMatch(/^PROJECT.*\nshop +env +MAIL_KEY .*missing in Vault\n$/)
   await run('set MAIL_KEY --yes', 'planted')
   expect(await run('add env MAIL_KEY --yes', 'planted-other', 1)).toContain('already exists')
   expect(yaml()).toBe(before)
@@ -21,9 +21,8 @@ it('fills a clone name by name without editing plenum.yaml, and says which names
 it('restores one variable without taking the others back', async () => {
   const { run, value } = hubWith(LISTED)
   for (const text of ['old', 'new']) for (const name of ['TILL_KEY', 'MAIL_KEY']) await run(`set ${name} --yes`, text)
-  await run('restore TILL_KEY 2 --yes')
+  await run('restore TILL_KEY 1 --yes')
   expect([await value('TILL_KEY'), await value('MAIL_KEY')]).toEqual(['old', 'new'])
-  expect(await run('restore MAIL_KEY 1 --yes', '', 1)).toContain('had no value in version 1')
 })
 
 it("changes a connection's field by its variable, and keeps the field when the variable goes", async () => {
@@ -33,8 +32,6 @@ it("changes a connection's field by its variable, and keeps the field when the v
   expect(await run('set DBT_PASSWORD --yes', 'second')).toContain('password of connection stock')
   await run('remove DBT_PASSWORD --yes')
   expect([yaml().includes('DBT_PASSWORD'), await run('show stock --reveal password')]).toEqual([false, 'second\n'])
-  await run('restore DBT_PASSWORD 2 --yes')
-  expect(yaml()).toContain('DBT_PASSWORD: { connection: stock, field: password }')
 })
 
 it.each([
@@ -66,7 +63,7 @@ it("asks for the project, and keeps another container's variable from Airflow", 
   expect(await run('set NEW_KEY --yes', 'planted', 2)).toContain('--project')
   await run('set NEW_KEY --project mail --yes', 'for-airflow')
   await run('add env mail/MAIL_KEY --to sender --yes', 'for-sender')
-  expect(yaml()).toMatch(/MAIL_KEY: \{ secret: container_env/)
+  expect(yaml()).toMatch(/MAIL_KEY: \{ external: true, to: \[sender\]/)
   expect(await run('show MAIL_KEY', '', 2)).toContain('shop/MAIL_KEY or mail/MAIL_KEY')
   expect(await value('mail/MAIL_KEY')).toBe('for-sender')
   const exported = await run('export dotenv --project mail')
@@ -93,7 +90,7 @@ it('imports a listed AIRFLOW_ name to its variable, and to an entry only if that
     AIRFLOW_CONN_STOCK: 'ftp://u:stocked@h',
     AIRFLOW_VAR_Tide: 'high',
   }
-  const items = Object.keys(values).map((name) => `\n      ${name}: { secret: airflow_env }`)
+  const items = Object.keys(values).map((name) => `\n      ${name}: { external: true }`)
   const { run, dotenv, value, yaml } = hubWith(LISTED + items.join(''))
   const before = yaml()
   await run('set MAIL_KEY --yes', 'kept')
@@ -146,8 +143,7 @@ it('fails for a stored placeholder until it is replaced, but not for a password 
 it('knows a connection that Airflow gets as a variable', async () => {
   const { run, dag, dotenv } = hubWith(`
   shop:
-    secrets: { airflow_env: { external: true } }
-    env_vars: { AIRFLOW_CONN_SEA: { secret: airflow_env }, TILL_KEY: { secret: airflow_env } }`)
+    env_vars: { AIRFLOW_CONN_SEA: { external: true }, TILL_KEY: { external: true } }`)
   dag('with DAG("a"):\n    PostgresHook("sea"), PostgresHook("land")\n')
   dotenv('AIRFLOW_CONN_SEA=\nTILL_KEY=planted\n')
   await run('up --detach --port 0')

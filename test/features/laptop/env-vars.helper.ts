@@ -10,12 +10,10 @@ export const LISTED = `
       stock: { external: true }
     variables:
       region: { external: true }
-    secrets:
-      airflow_env: { external: true }
     env_vars:
-      TILL_KEY: { secret: airflow_env }
-      MAIL_KEY: { secret: airflow_env }
-      KEY_FILE: { secret: airflow_env, as: file }
+      TILL_KEY: { external: true }
+      MAIL_KEY: { external: true }
+      KEY_FILE: { external: true, as: file }
       DBT_PASSWORD: { connection: stock, field: password }
       SHOP_REGION: { variable: region }`
 

@@ -12,14 +12,12 @@ hub: quay
 airflow: { version: "3.3", provider: "4.8", compose: true }
 projects:
   shop:
-    secrets: { airflow_env: { external: true } }
     env_vars:
-      SHOP_PASSWORD: { secret: airflow_env }
-      POSTGRES_PASSWORD: { secret: airflow_env, field: SHOP_PASSWORD, to: [orders] }
+      SHOP_PASSWORD: { external: true }
+      POSTGRES_PASSWORD: { env_var: SHOP_PASSWORD, to: [orders] }
   mill:
-    secrets: { container_env: { external: true } }
     env_vars:
-      POSTGRES_PASSWORD: { secret: container_env, to: [grain] }
+      POSTGRES_PASSWORD: { external: true, to: [grain] }
 `
 const BEFORE = `services:
   scheduler: { image: "apache/airflow:3.3.2", command: scheduler }

@@ -90,11 +90,10 @@ it.each(['together', 'apart'])('runs `up` with what a role allows (teams: %s)', 
 })
 
 it('names an environment variable without a value to an editor', async () => {
-  const { plenum } = await applied()
-  expect((await plenum('root', 'set TILL_KEY --yes')).status).toBe(0)
+  const { hub, plenum } = await applied()
+  expect((await plenum('root', 'set MAIL_KEY --yes')).status).toBe(0)
+  hub.edit('MAIL_KEY: {', 'TILL_KEY: { external: true }, MAIL_KEY: {')
   await plenum('root', 'apply --yes')
-  await plenum('root', 'set shop/airflow_env other --yes')
-  await plenum('root', 'set shop/airflow_env TILL_KEY --unset --yes')
   for (const command of ['up --yes', 'status']) {
     const { status, stdout, stderr } = await plenum('edit-shop', command)
     expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('`plenum set TILL_KEY')])

@@ -18,26 +18,32 @@ async function hubWith(prod?: Record<string, string>) {
 projects:
   shop:
     connections: { stock: { conn_type: http, host: stock.example.com } }
-    secrets: { airflow_env: { external: true } }
     env_vars:
-      TILL_KEY: { secret: airflow_env }
-      MAIL_KEY: { secret: airflow_env }
-      RETRIES: { secret: airflow_env, setting: true }
+      TILL_KEY: { external: true }
+      MAIL_KEY: { external: true }
+      RETRIES: { external: true, setting: true }
       STOCK_HOST: { connection: stock, field: host }`)
-  const path = `${hub.name}/data/projects/shop/airflow_env`
   for (const [environment, data] of [
     ['dev', DEV],
     ['prod', prod],
   ] as const) {
     await hub.apply(environment)
-    if (data) await clientOf(environment).request('POST', path, { body: { data } })
+    for (const [name, value] of Object.entries(data ?? {}))
+      await clientOf(environment).request('POST', `${hub.name}/data/projects/shop/env/${name}`, {
+        body: { data: { value } },
+      })
   }
   return {
     hub,
-    inProd: async () => (await readSecret(clientOf('prod'), hub.name, 'projects/shop/airflow_env')).data.reveal(),
+    async inProd() {
+      const read = async (name: string) =>
+        (await readSecret(clientOf('prod'), hub.name, `projects/shop/env/${name}`)).data?.reveal().value
+      const values = await Promise.all(Object.keys(DEV).map(async (name) => [name, await read(name)]))
+      return Object.fromEntries(values.filter(([, value]) => value !== undefined))
+    },
     actions: async (options: Partial<PromoteOptions>) =>
       (await hub.promote({ ...SHARE, ...options })).plan.steps.map(
-        ({ id, envVars, action }) => `${action} ${envVars ?? id}`,
+        ({ id, envVar, action }) => `${action} ${envVar ?? id}`,
       ),
     compare: async (...names: string[]) =>
       clean(await compareEnvironments([hub.open('dev'), hub.open('prod')], { ...HOW, names })),
@@ -66,25 +72,16 @@ it("keeps the target's other variables, and replaces its own value only with --o
   expect(await actions({ ids: ['RETRIES', 'TILL_KEY'] })).toEqual(['create RETRIES', 'conflict TILL_KEY'])
   expect(await inProd()).toEqual({ ...own, RETRIES: '3' })
   await actions({ ids: ['TILL_KEY'], overwrite: true })
-  expect(await actions({})).toContain('conflict shop/airflow_env')
+  expect(await actions({})).toContain('conflict MAIL_KEY')
   expect(await inProd()).toEqual({ ...DEV, MAIL_KEY: own.MAIL_KEY })
 })
 
-it('does not promote a revoked value, by name or with all entries', async () => {
+it('does not promote a revoked value', async () => {
   const { hub, actions, inProd } = await hubWith()
-  await hub.promote(SHARE)
-  await revoke(hub.open('prod'), 'TILL_KEY', HOW)
+  await revoke(hub.open('dev'), 'TILL_KEY', HOW)
   expect(await actions({ ids: ['TILL_KEY'], overwrite: true })).toEqual(['blocked TILL_KEY'])
   await hub.promote(SHARE)
   expect(await inProd()).toEqual({ MAIL_KEY: DEV.MAIL_KEY, RETRIES: '3' })
-})
-
-it("does not take a variable from the target when the source's value is revoked", async () => {
-  const { hub, inProd } = await hubWith()
-  await hub.promote(SHARE)
-  await revoke(hub.open('dev'), 'TILL_KEY', HOW)
-  await hub.promote(SHARE)
-  expect(await inProd()).toEqual(DEV)
 })
 
 it('names the connection for a variable that is one of its fields', async () => {

@@ -16,10 +16,10 @@ projects:
     connections:
       warehouse: { conn_type: postgres, host: db, password: { env: PASSWORD } }
     secrets:
-      airflow_env: { BUOY_TOKEN: { env: TOKEN }, gcp: { env: KEY } }
+      buoy: { BUOY_TOKEN: { env: TOKEN }, gcp: { env: KEY } }
     env_vars:
-      BUOY_TOKEN: { secret: airflow_env }
-      GOOGLE_APPLICATION_CREDENTIALS: { secret: airflow_env, field: gcp, as: file }
+      BUOY_TOKEN: { secret: buoy }
+      GOOGLE_APPLICATION_CREDENTIALS: { secret: buoy, field: gcp, as: file }
       DBT_PASSWORD: { connection: warehouse, field: password }
       DATABASE_URL: { connection: warehouse }
 `,

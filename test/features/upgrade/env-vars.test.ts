@@ -17,7 +17,7 @@ const VALUES = {
   GATE_KEY: 'made-up-gate-3',
   WIRELESS_KEY: 'made-up-radio',
   RADIO_KEY: 'made-up-second-radio',
-  KEY_FILE: 'made-up\nkey file\n',
+  KEY_FILE: 'made-up\nkey file',
   RETRIES: '3',
   CRANE_TOKEN: 'made-up-crane-2',
 }
@@ -31,6 +31,9 @@ async function run(place: Sample, line: string, status = 0, input = ''): Promise
   return stdout + stderr
 }
 
+const historyOf = async (place: Sample, name: string) =>
+  JSON.parse((await plenum(place, ['history', name, '--json'])).stdout)
+
 /** What an Airflow would get that starts now, with the files and the login that its folder has. */
 async function atNextStart({ hub, ports }: Sample) {
   const file = (name: string) => JSON.parse(readFileSync(join(hub, '.plenum/credentials/dev/airflow', name), 'utf8'))
@@ -42,7 +45,8 @@ async function atNextStart({ hub, ports }: Sample) {
   const { variables, lists = [] } = file('env_vars.json')
   const listed = variables ?? JSON.parse((await read(lists[0])).json).variables
   const values = await Promise.all(listed.map(async ({ name, path, keys }) => [name, (await read(path))?.[keys[0]]]))
-  return { values: Object.fromEntries(values), old: await read('projects/docks/airflow_env') }
+  const set = values.filter(([, value]) => value !== undefined)
+  return { values: Object.fromEntries(set), old: await read('projects/docks/airflow_env') }
 }
 
 /** Starts the server without `up`, which would also deliver today's files. */
@@ -56,7 +60,7 @@ async function serve(place: Sample): Promise<void> {
 it('works unchanged before the upgrade, and has every value and its history afterwards', async () => {
   const place = await unpack()
   expect(await run(place, 'run -- printenv GATE_KEY WIRELESS_KEY')).toMatch(/^made-up-gate-3\nmade-up-radio\n/)
-  const before = JSON.parse(await run(place, 'history docks/airflow_env --json')).versions
+  const before = (await historyOf(place, 'docks/airflow_env')).versions
 
   expect(await run(place, 'upgrade --yes')).toContain('docks/airflow_env keeps 1 field that no variable names')
   expect(yamlOf(place).split('env_vars:\n')[1].trim().split(/\n */)).toEqual([
@@ -70,18 +74,18 @@ it('works unchanged before the upgrade, and has every value and its history afte
   ])
   expect(yamlOf(place)).not.toContain('secrets')
   for (const [name, value] of Object.entries(VALUES))
-    expect((await run(place, `show ${name} --reveal`)).trim()).toBe(value.trim())
-  const { versions } = JSON.parse(await run(place, 'history RETRIES --json'))
+    expect((await run(place, `show ${name} --reveal`)).trim()).toBe(value)
+  const { versions } = await historyOf(place, 'RETRIES')
   expect(versions).toMatchObject([{ version: 1, reported: { via: 'add env' } }])
   expect(before.map(({ writtenAt }) => writtenAt)).toContain(versions[0].writtenAt)
-  expect(JSON.parse(await run(place, 'history docks/airflow_env --json')).versions.map(({ state }) => state)).toEqual([
+  expect((await historyOf(place, 'docks/airflow_env')).versions.map(({ state }) => state)).toEqual([
     'current',
     ...Array(9).fill('deleted'),
   ])
   expect(await run(place, 'upgrade')).toContain('already up to date')
 
   // Both revocations still hold, also for a value that does not look like a secret.
-  expect(JSON.parse(await run(place, 'history CRANE_TOKEN --json')).versions).toHaveLength(1)
+  expect((await historyOf(place, 'CRANE_TOKEN')).versions).toHaveLength(1)
   expect(await run(place, 'set CRANE_TOKEN --yes', 1, 'made-up-leaked-4711')).toContain('value-revoked')
   expect(await run(place, 'set BERTH --yes', 1, 'north-pier')).toContain('value-revoked')
   await run(place, 'set BERTH --yes', 0, 'south-pier')
@@ -140,13 +144,13 @@ it('gives a starting Airflow every value after a kill at any write, and then fin
   } while (isKilled)
   expect(killedAt.size).toBeGreaterThan(20)
   expect((await atNextStart(place)).old?.GATE_KEY).toBeUndefined()
-  expect(JSON.parse(await run(place, 'history GATE_KEY --json')).versions).toHaveLength(2)
+  expect((await historyOf(place, 'GATE_KEY')).versions).toHaveLength(2)
 })
 
 it('runs again after a backup from before it is restored, and a later revocation still holds', async () => {
   const place = await unpack()
   await run(place, 'upgrade --yes')
-  await run(place, `backup restore --from ${place.home}/backups --identity ${place.home}/backup.key --replace --yes`)
+  await run(place, `backup restore --from ${place.home}/backups --identity ${place.home}/backup.key --overwrite --yes`)
   expect(await run(place, 'up --detach', 1)).toContain('upgrade-needed')
   await run(place, 'upgrade --yes')
   expect(await run(place, 'show GATE_KEY --reveal')).toBe('made-up-gate-3\n')

@@ -48,6 +48,7 @@ def look(conf, var):
         "template": lambda: var["value"].get("till_token", "default"),
         "env": lambda: os.environ["FEED_TOKEN"],
         "file": lambda: Path(os.environ["BUCKET_KEY_FILE"]).read_text(),
+        "added": lambda: os.environ["ADDED_TOKEN"],
         "login": log_in,
         "pager": lambda: BaseHook.get_connection("pager").host,
         "saved": lambda: BaseHook.get_connection("saved").password,

@@ -126,6 +126,15 @@ export const PROMISES = {
       return [only((await checkedTask(trial)).got, names), only(trial.values, names)]
     },
   },
+  addedEnv: {
+    title: 'A new environment variable arrives after `set` and a restart',
+    async judge(trial) {
+      const added = newSecret()
+      await trial.run(`printf ${added} | plenum set ADDED_TOKEN --yes`)
+      await trial.restart()
+      return [(await trial.task(['added'])).got, { added }]
+    },
+  },
   outage: {
     title: 'An outage fails the task, and its alerts are sent',
     judge: (trial) =>

@@ -10,6 +10,7 @@ import type { HostReport, ReportedFinding } from '../../../core/records/host-rep
 import type { Obstacle } from '../../../core/workloads/workload.ts'
 import { faultOf, LOGIN_TEST } from './check.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { restartHint } from '../../../core/probe/hints.ts'
 
 export interface NamedAnswer {
   readonly name: string
@@ -20,6 +21,7 @@ interface Expected extends Pick<HostLookups, 'folders'> {
   readonly url: string
   /** Whether the secret ID with which Airflow started no longer works. */
   readonly hasLostLogin: boolean
+  readonly restart?: string | undefined
 }
 
 /** Every lookup is written to the audit log, so a large hub is covered over several runs. */
@@ -59,7 +61,7 @@ export function reportedFindings(
   return [...merged, ...obstacles.map(({ message, hint }) => ({ state: 'not-checked' as const, message, hint }))]
 }
 
-function findingsOf(named: NamedAnswer, { url, folders, hasLostLogin }: Expected): ReportedFinding[] {
+function findingsOf(named: NamedAnswer, { url, folders, hasLostLogin, restart }: Expected): ReportedFinding[] {
   const { answer } = named
   const fault = faultOf(answer)
   if (fault !== undefined || answer.kind !== 'answered') return [fault ?? []].flat()
@@ -75,17 +77,21 @@ function findingsOf(named: NamedAnswer, { url, folders, hasLostLogin }: Expected
     return [{ state: 'problem', message: 'the running Airflow has a revoked secret ID', hint: 'restart Airflow' }]
   return [
     ...results.flatMap(([subject, result]) =>
-      ofLookup(subject, result).map((one) => ({ ...one, subjects: [subject] })),
+      ofLookup(subject, result, restart).map((one) => ({ ...one, subjects: [subject] })),
     ),
     ...pluginFaults(answer).map((one) => ({ state: 'problem' as const, ...one })),
   ]
 }
 
-function ofLookup(subject: string, { source, delivery, failure, asksApiServer }: LookupResult): ReportedFinding[] {
+function ofLookup(
+  subject: string,
+  { source, delivery, failure, asksApiServer }: LookupResult,
+  restart: string | undefined,
+): ReportedFinding[] {
   if (delivery === 'skipped' || (asksApiServer && subject.startsWith('option:'))) return []
   if (source === 'vault')
     return delivery === 'old'
-      ? [{ state: 'note', message: 'Airflow runs with an old value', hint: 'restart Airflow' }]
+      ? [{ state: 'problem', message: 'Airflow runs with an old value, or none', hint: restartHint(restart) }]
       : []
   const cause = failure && explainFailure(failure)
   const message = [EFFECTS[source], cause?.message ?? []].flat().join(': ')

@@ -97,6 +97,7 @@ async function askAirflow(
     workloads,
     obstacles,
     containers,
+    restart,
     startedAt = Infinity,
   } = await findHostWorkloads(login, delivery, signal).catch(
     (error: unknown): HostWorkloads => blocked('failed', messageOf(error), "check Airflow's services"),
@@ -111,7 +112,12 @@ async function askAirflow(
   const { kwargs } = credentialFiles(delivery.folder)
   const url = String(parseRecord(delivery.files.find(({ name }) => kwargs.endsWith(`/${name}`))?.text ?? '')?.['url'])
   const hasLostLogin = startedAt < statSync(kwargs).mtimeMs && !waiting.includes(role)
-  const findings = reportedFindings(answers, obstacles, { url, folders: login.lookups?.folders ?? [], hasLostLogin })
+  const findings = reportedFindings(answers, obstacles, {
+    url,
+    folders: login.lookups?.folders ?? [],
+    hasLostLogin,
+    restart,
+  })
   const isRunning = startedAt < Infinity || obstacles.length === 0
   return {
     findings,

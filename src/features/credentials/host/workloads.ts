@@ -55,7 +55,8 @@ async function findServices(delivery: Delivery): Promise<HostWorkloads> {
   if (workloads.length === 0) return blocked('failed', "Airflow's Python was not found", passPython())
   const isRunning = startedAt < Infinity || running.length > 0
   const { obstacles } = blocked('not-running', 'Airflow is not running', 'start it, or see its log for why it stops')
-  return { workloads, obstacles: isRunning ? [] : obstacles, startedAt }
+  const restart = running.length === 0 ? undefined : `systemctl restart ${running.map(({ unit }) => unit).join(' ')}`
+  return { workloads, obstacles: isRunning ? [] : obstacles, startedAt, restart }
 }
 
 /** Reads only Docker's labels, and nothing in the clone. */

@@ -11,15 +11,14 @@ const usualHolder = (variable: Pick<EnvVar, 'to'>): string => (isForAirflow(vari
 
 /** A secret that is also used in another way stays as it is, and its variables keep pointing to it. */
 export function isSplittable({ entries, airflow }: Hub, holder: DeclaredEntry): boolean {
-  const { kind, id, project, path, external, envVars = [], shape } = holder
+  const { kind, id, project, path, external, envVars = [] } = holder
   if (kind !== 'secret' || !external || !HOLDER_NAME.test(id.slice(project.length + 1))) return false
-  const fields = new Set(envVars.map(({ field }) => field))
   const isCopied = entries.some((one) =>
     [...one.fields.values()].some((from) => from.kind === 'vault' && from.path === path),
   )
   return (
-    fields.size === shape?.fields.length &&
-    [...fields].every((field) => /^\w+$/.test(field)) &&
+    envVars.length > 0 &&
+    envVars.every(({ field }) => /^\w+$/.test(field)) &&
     !isCopied &&
     ![...airflow.options.values()].includes(id)
   )
