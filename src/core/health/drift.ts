@@ -24,6 +24,7 @@ import { watchedRoles } from '../credentials/watched-roles.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { pendingEnvVarHint } from '../plan/rows.ts'
 import { visible } from '../../base/sensitive/index.ts'
+import { listEnvVars } from '../../hub/env-var-name.ts'
 
 const overwriteHint = (): string =>
   `run ${plenum('apply --overwrite')}, which shows the change and asks before undoing it`
@@ -86,7 +87,13 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const atStart = isStopped && session.endpoint.kind === 'embedded' ? plan.changes.filter(needsAdministrator) : []
   const redeclared =
     comparesValues && !hasValues && session.target.kind === 'remote' ? await findRedeclared(session) : []
-  const pending = present(plan.changes.filter((one) => !atStart.includes(one)))
+  // The command that gives a variable its first value also publishes its name.
+  const unset = new Set(listEnvVars(states.missing.flatMap(({ declared }) => declared ?? [])).map(({ name }) => name))
+  const pending = [
+    ...present(plan.changes.filter((one) => !atStart.includes(one))),
+    ...(plan.envVars ?? []).flatMap(({ name }) => (unset.has(name) ? [] : (`env:${name}` as const))),
+  ]
+  const { pendingEnvVars = [] } = plan
   const blocked = groupBy(plan.blocked, ({ hint }) => hint)
   const findings = [
     ...warnings,
@@ -96,7 +103,9 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
     ...(plan.outdated === undefined
       ? await pendingFindings(context, pending, 'not applied')
       : listed(pending, 'newer than this checkout', plan.outdated.hint)),
-    ...envVarFindings(plan, session),
+    ...(pendingEnvVars.length === 0
+      ? []
+      : [note(visible(`served, but not under env_vars: ${abridged(pendingEnvVars, 6)}`), pendingEnvVarHint())]),
     ...listed(redeclared, 'not applied', `run the pipeline or ${plenum('apply')}, unless this checkout is outdated`),
     ...[...blocked].flatMap(([hint, all]) =>
       listed(
@@ -111,20 +120,6 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const isEqual = findings.length === 0 && missing.size === 0
   const summary = isEqual ? 'none: Vault matches plenum.yaml' : findings.length === 0 ? 'none' : undefined
   return { summary, findings, ...(!hasValues && measureDrift(session.hub, plan, states)) }
-}
-
-function envVarFindings({ envVars = [], pendingEnvVars = [], outdated }: Plan, { target }: Session): Finding[] {
-  const names = abridged(
-    envVars.map(({ name }) => name),
-    6,
-  )
-  const hint = outdated?.hint ?? `run ${plenum(target.kind === 'remote' ? 'apply' : 'up')}, and restart Airflow`
-  return [
-    ...(envVars.length === 0 ? [] : [problem(visible(`env_vars differs from the list in Vault: ${names}`), hint)]),
-    ...(pendingEnvVars.length === 0
-      ? []
-      : [note(visible(`served, but not under env_vars: ${abridged(pendingEnvVars, 6)}`), pendingEnvVarHint())]),
-  ]
 }
 
 /**

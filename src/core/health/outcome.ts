@@ -3,8 +3,9 @@ import { describeFailure } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { type CheckResult, THIS_MACHINE } from '../../hub/formats/check-result.ts'
 import type { SectionName, StatusFinding } from '../../hub/formats/status-format.ts'
-import { type Address, idOf } from '../plan/index.ts'
+import type { Address } from '../plan/index.ts'
 import type { Checked } from './metrics.ts'
+import { storedEnvName } from '../../hub/env-var-entry.ts'
 
 /** By default, `code` is the check's name, and the evidence is from this machine. */
 export interface Finding extends StatusFinding, Partial<Omit<CheckResult, keyof StatusFinding>> {
@@ -54,8 +55,12 @@ export function problemsOf(error: unknown): Finding[] {
 }
 
 /** Returns one problem for all of the addresses, or none if there are no addresses. */
-export function listed(addresses: readonly Address[], what: string, hint: string): Finding[] {
-  const names = [...new Set(addresses)].map((one) => (/^(?:connection|variable|secret):/.test(one) ? idOf(one) : one))
+export function listed(addresses: readonly (Address | `env:${string}`)[], what: string, hint: string): Finding[] {
+  const nameOf = (address: string): string => {
+    const [, kind = '', id = address] = /^(connection|variable|secret|env):(.*)/s.exec(address) ?? []
+    return storedEnvName({ kind, id }) ?? id
+  }
+  const names = [...new Set(addresses.map(nameOf))]
   return names.length === 0 ? [] : [problem(`${names.length} ${what}: ${abridged(names, 3)}`, hint)]
 }
 

@@ -12,6 +12,7 @@ import { readGranted } from './granted.ts'
 import { readLastReview } from './last-review.ts'
 import { isoSecond } from '../../base/text/time.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { envVarsNamed } from '../../hub/pages.ts'
 
 export interface AccessShown {
   readonly holders: readonly {
@@ -35,7 +36,8 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
     const granted = await readGranted(session)
     const all = await readInventory(session)
     const wanted = parseName(name ?? '')
-    const entries = all.filter(({ kind, id }) => id === wanted.id && kind === (wanted.kind ?? kind))
+    const ofVariables = new Set(envVarsNamed(hub, name ?? '').map(({ entry }) => entry.path))
+    const entries = all.filter(({ kind, id, path }) => (id === wanted.id && kind === (wanted.kind ?? kind)) || ofVariables.has(path))
     const spellings = [`${name}`, `${namePrefix(hub)}${name}`].map((one) => one.toLowerCase())
     const named = granted.holders.filter((one) => name === undefined || spellings.includes(one.name.toLowerCase()))
     if (name !== undefined && entries.length + named.length === 0) throw unknownName(granted.unseen)

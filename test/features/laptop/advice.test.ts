@@ -101,7 +101,7 @@ const PROBLEMS: Problem[] = [
     name: 'an environment variable in a new secret',
     async cause() {
       await run('down')
-      declare('secrets', 'mail: { external: true }')
+      edit('env_vars:', 'secrets: { mail: { external: true } }\n    env_vars:')
       declare('env_vars', 'MAIL_KEY: { secret: mail }')
     },
     says: 'MAIL_KEY has no value',

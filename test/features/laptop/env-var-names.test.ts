@@ -63,7 +63,7 @@ it("asks for the project, and keeps another container's variable from Airflow", 
   expect(await run('set NEW_KEY --yes', 'planted', 2)).toContain('--project')
   await run('set NEW_KEY --project mail --yes', 'for-airflow')
   await run('add env mail/MAIL_KEY --to sender --yes', 'for-sender')
-  expect(yaml()).toMatch(/MAIL_KEY: \{ external: true, to: \[sender\]/)
+  expect(yaml()).toMatch(/MAIL_KEY: \{ external: true, to: \["sender"\]/)
   expect(await run('show MAIL_KEY', '', 2)).toContain('shop/MAIL_KEY or mail/MAIL_KEY')
   expect(await value('mail/MAIL_KEY')).toBe('for-sender')
   const exported = await run('export dotenv --project mail')

@@ -93,9 +93,9 @@ it('compares one variable, and does not call an equal setting a shared secret', 
   const { compare } = await hubWith({ TILL_KEY: DEV.TILL_KEY, RETRIES: '3' })
   const all = await compare()
   expect(all.envVars.map(({ name, cells }) => [name, ...cells])).toEqual([
-    ['TILL_KEY', 1, 1],
     ['MAIL_KEY', 1, 'missing'],
     ['RETRIES', 1, 1],
+    ['TILL_KEY', 1, 1],
   ])
   expect(all.sharedSecrets.flat().map(({ envVar }) => envVar)).toEqual(['TILL_KEY', 'TILL_KEY'])
   expect(await compare('RETRIES')).toMatchObject({ entries: [], envVars: [{ name: 'RETRIES' }], sharedSecrets: [] })
