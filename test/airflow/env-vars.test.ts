@@ -175,6 +175,22 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     })
   })
 
+  it('follows a variable that moves between the read of the list and that of its entry', async () => {
+    const program = `
+import json, os, requests
+send, lists = requests.Session.send, []
+def send_first_list_outdated(self, request, **more):
+    response = send(self, request, **more)
+    if request.path_url.endswith("/team-trading") and not lists:
+        lists.append(response.content)
+        response._content = response.content.replace(b"env/BROKER_TOKEN", b"env/FORMER")
+    return response
+requests.Session.send = send_first_list_outdated
+import airflow
+print("report", json.dumps([b"env/BROKER_TOKEN" in lists[0], os.environ.get("BROKER_TOKEN")]))`
+    expect((await start('team-trading', ':', program)).report).toEqual([true, 'kanary-broker'])
+  })
+
   it('sets nothing if a test turns the backend off', async () => {
     expect(
       (await start('team-trading', 'AIRFLOW__SECRETS__BACKEND= AIRFLOW__WORKERS__SECRETS_BACKEND= REGION=own')).report

@@ -197,6 +197,7 @@ export async function changeFields(
           entry.declared,
           content === undefined || variable !== undefined || isEnvVarEntry(entry) ? [] : changed,
         ),
+        ...(dropsRevoked ? [`a new value ends no revocation: ${plenum('revoke')} shows those to lift`] : []),
         ...staleVariableNotes(session, edits, entry, [...places.keys()]),
         ...overwrittenValueNotes(session, entry, before, [...places.keys()]),
         ...dependentFieldNotes(session, edits.result(), entry, changed),

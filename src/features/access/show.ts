@@ -37,7 +37,9 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
     const all = await readInventory(session)
     const wanted = parseName(name ?? '')
     const ofVariables = new Set(envVarsNamed(hub, name ?? '').map(({ entry }) => entry.path))
-    const entries = all.filter(({ kind, id, path }) => (id === wanted.id && kind === (wanted.kind ?? kind)) || ofVariables.has(path))
+    const entries = all.filter(
+      ({ kind, id, path }) => (id === wanted.id && kind === (wanted.kind ?? kind)) || ofVariables.has(path),
+    )
     const spellings = [`${name}`, `${namePrefix(hub)}${name}`].map((one) => one.toLowerCase())
     const named = granted.holders.filter((one) => name === undefined || spellings.includes(one.name.toLowerCase()))
     if (name !== undefined && entries.length + named.length === 0) throw unknownName(granted.unseen)

@@ -9,6 +9,7 @@ import type { Finding } from './found.ts'
 import type { ImportReport, ReportCounts } from './report.ts'
 import { LEFT_OUT_REASONS, type LeftOutReason } from './selection.ts'
 import { abridged } from '../../base/text/plural.ts'
+import { storedEnvName } from '../../hub/env-var-entry.ts'
 
 export interface ReportRow {
   /** The kind of entry, such as `connection` or `variable`. Empty if the row shows only an id. */
@@ -115,7 +116,9 @@ function duplicateRows({ duplicates }: ImportReport): ReportRow[] {
 
 function entryRows({ entries }: ImportReport): ReportRow[] {
   return entries.map(({ kind, id, project, reason, where, notes }) => {
-    return { kind, id, text: project, note: `${reason}; ${placesText(where)}`, below: notes.map(({ text }) => text) }
+    const variable = storedEnvName({ kind, id })
+    const subject = variable === undefined ? { kind, id } : { kind: 'env', id: variable }
+    return { ...subject, text: project, note: `${reason}; ${placesText(where)}`, below: notes.map(({ text }) => text) }
   })
 }
 

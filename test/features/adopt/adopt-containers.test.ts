@@ -137,7 +137,7 @@ it.each([
 ])('moves a secret if %s', async (_, services, files, item) => {
   const { secrets, diff } = await plan(services, files)
   expect(secrets).toMatchObject({ moved: ['API_TOKEN'], stayed: [] })
-  expect(diff.replaceAll('","', ', ').replaceAll('"', '')).toContain(`API_TOKEN: { secret: ${item} }`)
+  expect(diff.replaceAll('","', ', ').replaceAll('"', '')).toContain(`API_TOKEN: { ${item} }`)
 })
 
 it.each([

@@ -243,7 +243,7 @@ PAGER_TOKEN=canary-Yp6Wv1Kl8Qs3Jo7u
   appendFileSync(at('plenum.yaml'), listed)
   const said = await run('adopt --yes --overwrite', 1)
   expect(said.match(/\w+(?= was not copied)/g)).toEqual(['TWIN_TOKEN'])
-  expect(said).toContain('the same field as MAIL_TOKEN')
+  expect(said).toContain('the same value as MAIL_TOKEN')
   for (const [name, value] of Object.entries({
     FEED_TOKEN: 'canary-own-feed-4711',
     MAIL_TOKEN: 'canary-both-mail-4711',
@@ -252,7 +252,10 @@ PAGER_TOKEN=canary-Yp6Wv1Kl8Qs3Jo7u
     expect(await stored(`projects/main/env/${name}`)).toEqual({ value })
   expect(await stored('airflow/variables/slack_token')).toBeUndefined()
 
-  writeFileSync(at('plenum.yaml'), readFileSync(at('plenum.yaml'), 'utf8').replace(', field: MAIL_TOKEN', ''))
+  writeFileSync(
+    at('plenum.yaml'),
+    readFileSync(at('plenum.yaml'), 'utf8').replace('env_var: MAIL_TOKEN', 'external: true'),
+  )
   expect(await run('adopt --yes')).toMatch(/keep these secrets in .env.*: SHOP_PASSWORD, PAGER_TOKEN\n/)
 })
 

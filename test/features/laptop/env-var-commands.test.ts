@@ -25,7 +25,7 @@ it('revokes one variable like any entry, and leaves the others', async () => {
   const [before, served] = [yaml(), async () => (await run('run -- env')).match(/^[MT]\w+_KEY=.*/gm).sort()]
   await run('revoke TILL_KEY --yes')
   expect([await served(), yaml()]).toEqual([['MAIL_KEY=planted-mail'], before])
-  await run('set TILL_KEY --yes', 'planted-new')
+  expect(await run('set TILL_KEY --yes', 'planted-new')).toContain('a new value ends no revocation')
   expect(await run('restore TILL_KEY 1 --yes', '', 1)).toContain('[value-revoked]')
   await run('revoke TILL_KEY --lift --yes')
   expect(await served()).toEqual(['MAIL_KEY=planted-mail', 'TILL_KEY=planted-new'])

@@ -58,10 +58,13 @@ export interface EnvInput extends Omit<ChoiceOptions, 'leaving'> {
 /** A variable that could not be edited, and the reason. */
 type Failure = readonly [name: string, reason: Reason]
 
-const nameTaken = (): Reason => ({
-  why: 'env_vars already lists this name, but not for every service that gets it',
-  todo: `only if the value is the same, add those services to its \`to\`, ${AGAIN}. For another value, first add \`PROJECT: {}\` under \`projects\` and run ${plenum('add env PROJECT/NAME --to SERVICE')}`,
-})
+const nameTaken = ({ name, at }: PlacedMove): Failure => [
+  name,
+  {
+    why: 'env_vars already lists this name, but not for every service that gets it',
+    todo: `only if the value is the same, add those services to its \`to\`, ${AGAIN}. For another value, first run ${plenum(`add env ${at.project}/OTHER_NAME --name ${name} --to SERVICE`)}`,
+  },
+]
 
 /** Drafts the wiring at once, and leaves the values in place. */
 export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvPlan {
@@ -78,7 +81,8 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvP
     holding: survey.teams.rules.holding,
     areLinked: haveCommonSource(variables, origins),
   })
-  const undelivered = draftDelivery(project, survey, placed)
+  const taken = placed.filter((move) => !move.isListed && isNameTaken(survey.early.hub, move))
+  const undelivered = [...draftDelivery(project, survey, placed), ...taken.map(nameTaken)]
   const sources = [...new Set(variables.flatMap(origins.sourcesOf))]
   const tracked = variables.map((one) => ({
     ...one,
@@ -86,7 +90,7 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvP
   }))
   return {
     moves: placed,
-    entries,
+    entries: entries.filter(({ id }) => !taken.some(({ at }) => at.id === id)),
     held,
     sources,
     record: templatesOf(tracked, survey.secrets),
@@ -134,8 +138,7 @@ function draftDelivery(project: Project, { early, observed }: Survey, moves: rea
       attempt(project, own, () => addEnvFile(project, service, envFileName(owner, service))),
     )
   })
-  const taken = moves.filter((move) => !move.isListed && isNameTaken(early.hub, move))
-  return [...ofAirflow, ...ofOthers, ...taken.map(({ name }): Failure => [name, nameTaken()])]
+  return [...ofAirflow, ...ofOthers]
 }
 
 /** If the variables cannot leave together, tries each alone to find those that are in the way. */

@@ -3,13 +3,23 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { FilledClone } from '../../adopt/index.ts'
+import { storedEnvName } from '../../../hub/env-var-entry.ts'
+
+function nameOf(address: string): string {
+  const [kind = '', id = ''] = address.split(':')
+  const variable = storedEnvName({ kind, id })
+  return visible(variable === undefined ? address : `env:${variable}`)
+}
 
 export function filledLines({ filled }: FilledClone): string[] {
-  return table(filled.map(({ address, from }) => ['', visible(address), visible(`from ${from}`)]))
+  return table(filled.map(({ address, from }) => ['', nameOf(address), visible(`from ${from}`)]))
 }
 
 export function plannedFills({ filled, files }: FilledClone): string[] {
-  return [...filled.map(({ address, from }) => `fill ${address} from ${from}`), ...files.map((file) => `write ${file}`)]
+  return [
+    ...filled.map(({ address, from }) => `fill ${nameOf(address)} from ${from}`),
+    ...files.map((file) => `write ${file}`),
+  ]
 }
 
 export function withClone(report: UpReport, { filled, missing }: FilledClone): UpReport & Pick<FilledClone, 'filled'> {

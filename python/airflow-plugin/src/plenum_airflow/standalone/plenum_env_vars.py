@@ -96,6 +96,10 @@ def read_list(vault: Any, path: str) -> list[dict[str, Any]]:
     return [one for one in lines if is_allowed(one["name"])]
 
 
+def read_lists(vault: Any) -> list[dict[str, Any]]:
+    return [one for path in SOURCE.get("lists", ()) for one in read_list(vault, path)]
+
+
 def is_allowed(name: str) -> bool:
     if re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", name) and not re.search(SOURCE["reserved"], name.upper()):
         return True
@@ -103,7 +107,7 @@ def is_allowed(name: str) -> bool:
     return False
 
 
-def read_entries(vault: Any) -> dict[str, Any]:
+def read_entries(vault: Any, listed: list[dict[str, Any]]) -> dict[str, Any]:
     from plenum_airflow.client import Denied
 
     def read(path: str) -> Any:
@@ -113,6 +117,8 @@ def read_entries(vault: Any) -> dict[str, Any]:
             denied[path] = error
             return None
 
+    want(listed)
+    denied.clear()
     paths = sorted({one["path"] for one in WANTED})
     # The first read may have to log in. The threads end here, before Airflow forks.
     with ThreadPoolExecutor(THREADS) as pool:
@@ -131,9 +137,13 @@ def read_vault() -> bool:
     from plenum_airflow.client import Client
 
     vault = backend.vault_client if isinstance(backend.vault_client, Client) else Client(backend.vault_client)
-    listed = [one for path in SOURCE.get("lists", ()) for one in read_list(vault, path)]
-    want(listed)
-    entries = read_entries(vault)
+    listed = read_lists(vault)
+    entries = read_entries(vault, listed)
+    if any(text_at(entries[one["path"]], one["keys"]) is None for one in WANTED):
+        # The variable may have moved to another entry since the list was read.
+        before, listed = listed, read_lists(vault)
+        if listed != before:
+            entries = read_entries(vault, listed)
     hand_down(listed)
     for one in WANTED:
         name, text = one["name"], text_at(entries.get(one["path"]), one["keys"])

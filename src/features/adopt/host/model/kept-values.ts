@@ -89,12 +89,13 @@ export function keptValues(values: readonly CurrentValue[], { hub, inVault, uses
       ...outcomes.flatMap((one) => ('why' in one ? one : [])),
       ...writes.flatMap((one) => {
         const rival = rivalOf(one)
-        const fix = 'Under env_vars, give each a field of its own, and set the new one in the other environments'
+        const fix =
+          'Under env_vars, give each a value of its own, with `external: true`, and set the new one in the other environments'
         return rival === undefined
           ? []
           : {
               name: one.name,
-              why: `plenum.yaml gives it the same field as ${nameOf(rival)}, but they differ here. ${fix}`,
+              why: `plenum.yaml gives it the same value as ${nameOf(rival)}, but they differ here. ${fix}`,
             }
       }),
     ],
