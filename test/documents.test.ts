@@ -73,6 +73,7 @@ const NO_CODES: ReadonlySet<string> = new Set([
   'access-control-request-method',
   'audit-log',
   'cluster-admin',
+  'container-env',
   'container-number',
   'host-gateway',
   'json-file',
