@@ -29,7 +29,7 @@ export function restartNotes(
   const variables = changed.filter(isForAirflow).map(({ name }) => name)
   const isInPods = open.target.airflowLocation?.kubernetes !== undefined
   const hasList = open.target.chartValues !== undefined
-  const names = [...variables, ...options]
+  const names = isInPods && !hasList ? options : [...variables, ...options]
   const restart = isInPods ? "restart Airflow's pods" : `restart Airflow, and any ${plenum('run')} or \`exec\``
   const needsPackage = isInPods && variables.length > 0 && change !== 'removed' && !hasList
   const services = [...new Set(changed.flatMap(containersOf))]

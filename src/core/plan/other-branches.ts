@@ -3,7 +3,7 @@ import { OPTION_RULE } from '../../hub/access/access-policies.ts'
 import { type Hub, layoutPolicies, namePrefix, teamCiName, URI_FIELD } from '../../hub/index.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import type { Actual, Change, Desired, Plan } from './plan.ts'
-import { ENV_VARS_RULE } from '../../hub/access/env-var-rules.ts'
+import { ENV_VARS_RULE, ENV_FOLDER_RULE } from '../../hub/access/env-var-rules.ts'
 
 /** Sets `kept` to the undeclared fields of each entry, and to the undeclared rules of each policy. */
 export function withUndeclaredParts(hub: Hub, desired: readonly Desired[], actual: readonly Actual[]): Desired[] {
@@ -54,13 +54,14 @@ function overlaps(kind: string, name: string, field: string): boolean {
 
 const blocksOf = (policy: string): string[] => policy.trimEnd().split('\n\n')
 
-/** Returns the stored rules that Plenum wrote for single paths that `own` lacks. A hand-written rule is drift. */
+/** Returns the stored rules that Plenum wrote for single paths and variables' folders that `own` lacks. A hand-written rule is drift. */
 function otherRules(hub: Hub, own: readonly string[], stored: readonly string[]): string[] {
   const lines = new Set([`# ${ENV_VARS_RULE}`, ...own.flatMap((block) => block.split('\n', 2))])
   return stored.filter((block) => {
     const [why = '', path = ''] = block.split('\n', 2)
     const isPlenums = lines.has(why) || why.startsWith(`# ${OPTION_RULE}`) || why.includes(` ${namePrefix(hub)}`)
-    return isPlenums && /^path "[^*+]+"/.test(path) && !lines.has(path)
+    const isKept = (isPlenums && /^path "[^*+]+"/.test(path)) || why === `# ${ENV_FOLDER_RULE}`
+    return isKept && !lines.has(path)
   })
 }
 

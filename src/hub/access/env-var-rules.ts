@@ -13,7 +13,7 @@ import type { RolePurpose } from './role.ts'
 import { ENV_FOLDERS } from '../env-var-entry.ts'
 
 export const ENV_VARS_RULE = 'listed under env_vars'
-const ENV_FOLDER_RULE = 'environment variables'
+export const ENV_FOLDER_RULE = 'environment variables'
 
 export const envVarListsFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/env-vars`
 

@@ -339,6 +339,7 @@ it.each(['--overwrite', '--entry TILL_KEY'])(
       await plenum(place, ['set', name, '--project', 'trading', '--yes'], { input: `planted-${name}` })
     await takeBackup(open(), how)
     await run('revoke TILL_KEY --yes')
+    await plenum(place, ['set', 'TILL_KEY', '--yes'], { input: 'made-up-replacement' })
     if (flags === '--overwrite') await run('down')
     await run(`${restore} ${flags} --yes`, flags === '--overwrite' ? 0 : 1)
     expect((await run('run -- env')).match(/planted-\w+_KEY/g)).toEqual(['planted-MAIL_KEY'])

@@ -263,7 +263,7 @@ it("delivers the page's login and env_vars, and a team's own role", async () => 
   await renewAirflowHost(central.loginFile, { signal, pids: [] })
   expect(JSON.parse(central.read('page_login.json')).secret_id).toBe(central.read('airflow-page/secret_id'))
   expect(readHostLogin(team.loginFile).roles.map(({ short }) => short)).toEqual(['team-shop'])
-  expect(team.files.map(({ text }) => text).join()).toContain('API_KEY')
+  expect(team.files.map(({ text }) => text).join()).toContain('env-vars/team-shop')
 })
 
 it('shows only a host whose renewal has stopped, also to the monitor', async () => {

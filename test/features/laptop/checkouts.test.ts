@@ -37,14 +37,15 @@ async function project(settings = '') {
   return { place, git, ok }
 }
 
-it('keeps the value of a removed variable for the branch that still lists it', async () => {
+it('warns that another branch lists a removed variable, where the printed undo brings it back', async () => {
   const { git, ok } = await project()
   await ok('up --detach --port 0')
   git('switch -qc tidy')
-  expect(await ok('remove TILL_KEY --yes')).toContain('for branch main')
+  expect(await ok('remove TILL_KEY --yes')).toMatch(/branch main still declares[^]*restore TILL_KEY 1/)
   for (const command of ['run', 'exec']) expect(await ok(`${command} -- env`)).not.toContain('planted')
   git('commit -qam tidy')
   git('switch -q main')
+  await ok('restore TILL_KEY 1 --yes')
   expect(await ok('status')).toContain('no problems')
   expect(await ok('exec -- printenv TILL_KEY')).toContain('planted-till')
   await ok('down')
@@ -138,7 +139,7 @@ it("neither promotes another branch's variable, nor removes it from the target",
   const promote = 'promote --from dev --to stage --yes --share-secrets'
   await ok(promote)
   git('switch -q mail')
-  expect(await ok('list --problems -e stage')).toMatch(/MAIL_KEY .*no value/)
+  expect(await ok('list --problems -e stage')).toMatch(/MAIL_KEY .*missing in Vault/)
   await ok(promote)
   await ok('set MAIL_KEY --yes', 'planted-later')
   git('switch -q main')
@@ -146,8 +147,7 @@ it("neither promotes another branch's variable, nor removes it from the target",
   await ok(promote)
   git('switch -q mail')
   expect(await ok('export dotenv -e stage')).toContain("TILL_KEY='planted-next'\nMAIL_KEY='planted-mail'")
-  expect((await plenum(place, [...promote.split(' '), 'MAIL_KEY'])).stdout).toContain('stage has a different value')
-  await ok(`${promote} MAIL_KEY --overwrite`)
+  await ok(`${promote} MAIL_KEY`)
   expect(await ok('export dotenv -e stage')).toContain("TILL_KEY='planted-next'\nMAIL_KEY='planted-later'")
 })
 

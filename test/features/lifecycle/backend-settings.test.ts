@@ -130,6 +130,6 @@ it('does not promise an environment variable to pods that lack the package', asy
   const hub = newHub('backend: plenum', '', 'airflow_location: { kubernetes: { release: a } }')
   await hub.up()
   const said = async (...args: string[]) => Object.values(await hub.plenum([...args, '--yes'])).join('\n')
-  expect(await said('remove', 'TOKEN')).not.toContain('pods')
-  expect(await said('restore', 'TOKEN', '1')).toMatch(/to give the pods TOKEN, run .plenum adopt/)
+  expect(await said('rename', 'TOKEN', 'KEY')).toMatch(/to give the pods KEY, run .plenum adopt/)
+  expect(await said('remove', 'KEY')).not.toContain('pods')
 })

@@ -91,8 +91,7 @@ it.each(['together', 'apart'])('runs `up` with what a role allows (teams: %s)', 
 
 it('names an environment variable without a value to an editor', async () => {
   const { hub, plenum } = await applied()
-  expect((await plenum('root', 'set MAIL_KEY --yes')).status).toBe(0)
-  hub.edit('MAIL_KEY: {', 'TILL_KEY: { external: true }, MAIL_KEY: {')
+  hub.edit('shop: {', 'shop: { env_vars: { TILL_KEY: { external: true } },')
   await plenum('root', 'apply --yes')
   for (const command of ['up --yes', 'status']) {
     const { status, stdout, stderr } = await plenum('edit-shop', command)

@@ -116,10 +116,21 @@ it('refuses to change an environment that is not upgraded yet, or from a checkou
   expect(await run(place, 'run -- printenv OF_A_BRANCH GATE_KEY')).toMatch(/^made-up-unlisted\nmade-up-gate-3\n/)
 })
 
+it("moves nothing while a revocation keeps Airflow's policy from changing", async () => {
+  const place = await unpack()
+  await run(place, 'revoke region --yes')
+  expect(await run(place, 'upgrade --yes', 1)).toContain('cannot move while variable:region is revoked')
+  await run(place, 'revoke region --accept --yes')
+  await run(place, 'revoke region --lift --yes')
+  await run(place, 'upgrade --yes')
+  expect(await run(place, 'run -- printenv GATE_KEY')).toMatch(/^made-up-gate-3\n/)
+})
+
 it('gives a starting Airflow every value after a kill at any write, and then finishes', {
   timeout: 600_000,
 }, async () => {
   const place = await unpack()
+  for (const value of ['made-up-gate-4', VALUES.GATE_KEY]) await run(place, 'set GATE_KEY --yes', 0, value)
   await serve(place)
   const request = Reflect.get(VaultClient.prototype, 'request')
   const killedAt = new Set<string>()
@@ -144,7 +155,7 @@ it('gives a starting Airflow every value after a kill at any write, and then fin
   } while (isKilled)
   expect(killedAt.size).toBeGreaterThan(20)
   expect((await atNextStart(place)).old?.GATE_KEY).toBeUndefined()
-  expect((await historyOf(place, 'GATE_KEY')).versions).toHaveLength(2)
+  expect((await historyOf(place, 'GATE_KEY')).versions).toHaveLength(3)
 })
 
 it('runs again after a backup from before it is restored, and a later revocation still holds', async () => {

@@ -124,7 +124,8 @@ it.for(LATER)('keeps the people and the revocations of %s', async (version) => {
   expect(await run(place, 'verify -e staging')).toMatchObject(failed(/docks_token +403/))
   const status = await run(place, 'status -e staging')
   expect(status).toMatchObject(failed(/variable:docks_token is revoked/))
-  expect(status.stdout.match(/^x .*/gm).filter((line) => !line.includes('docks_token'))).toEqual([])
+  // Airflow keeps its earlier list of variables, because its policy cannot change meanwhile.
+  expect(status.stdout.match(/^x .*/gm).filter((line) => !/docks_token|env_vars.json/.test(line))).toEqual([])
 
   // 0.1.1 did not record which value was revoked.
   const restored = await run(place, 'restore docks_token 1 --yes')

@@ -84,20 +84,17 @@ async function survey(session: Session): Promise<{ holders: ReadHolder[]; moves:
   return { holders, moves: movesOf(session, holders) }
 }
 
-/** A revocation denies access by path, so the values would be readable again at their new ones. */
-async function requireUnrevoked({ hub, client, signal }: Session, holders: readonly Holder[]): Promise<void> {
-  for (const { project, name } of holders) {
-    const policy = await readPolicy(
-      client,
-      roleName(hub, { kind: 'project', project: vaultNameOf(hub, project) }),
-      signal,
-    )
-    const revoked = denialsIn(policy ?? '').find(({ of }) =>
-      [`secret:${project}/${name}`, `project:${project}`].includes(of),
-    )
+/** A policy with a revocation is left unchanged, and a revoked value would be readable again at its new path. */
+async function requireUnrevoked({ hub, target, client, signal }: Session, holders: readonly Holder[]): Promise<void> {
+  const roles = [
+    ...readersOf(accessOf(hub, target)).map(({ name }) => name),
+    ...holders.map(({ project }) => roleName(hub, { kind: 'project', project: vaultNameOf(hub, project) })),
+  ]
+  for (const role of new Set(roles)) {
+    const [revoked] = denialsIn((await readPolicy(client, role, signal)) ?? '')
     if (revoked !== undefined)
-      throw new CommandError('upgrade-unfinished', `${revoked.of} is revoked`, {
-        hint: `in a checkout from before the upgrade, replace its values and run ${plenum(`revoke ${revoked.of} --lift`)}`,
+      throw new CommandError('upgrade-unfinished', `the variables cannot move while ${revoked.of} is revoked`, {
+        hint: `replace what has leaked, and run ${plenum(`revoke ${revoked.of} --lift`)}. For a variable, use a checkout from before the upgrade`,
       })
   }
 }
