@@ -1,4 +1,5 @@
 /** Finds the files that still give a variable a value of their own, which no change in Vault reaches. */
+import { globSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { mentions } from '../../base/text/mentions.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -11,11 +12,17 @@ function composeFiles({ hub, target }: OpenHub): string[] {
   return (target.airflowLocation?.compose?.files ?? []).map((path) => resolve(hub.folder, path))
 }
 
-/** Returns the first env file that sets the name. */
-export function envFileWith(open: OpenHub, name: string): string | undefined {
+/** Returns the env files that set the name. `load_dotenv()` also finds a `.env` in a subfolder with code. */
+export function envFilesWith(open: OpenHub, name: string): string[] {
   const { hub, files } = open
   const folders = [hub.folder, ...composeFiles(open).map((path) => dirname(path))]
-  return [...folders.map((folder) => join(folder, '.env')), ...hub.envFiles].find((path) =>
+  const below = globSync('{*,*/*}/.env', { cwd: hub.folder, exclude: ['node_modules', 'logs'] }).toSorted()
+  const paths = [
+    ...folders.map((folder) => join(folder, '.env')),
+    ...hub.envFiles,
+    ...below.map((one) => join(hub.folder, one)),
+  ]
+  return [...new Set(paths)].filter((path) =>
     readEnvLayers([path], { get: () => undefined }, files).files[0]?.content?.values.has(name),
   )
 }
@@ -26,7 +33,7 @@ export function warnOfComposeUses(open: OpenHub, names: readonly string[], obser
     const text = Buffer.from(open.files.read(path) ?? '').toString()
     // `$$NAME` is for the container's shell.
     const used = mentions([text.replace(/(?:^|\s)#.*|\$\$/gm, '')])
-    const found = names.flatMap((name) => (used.has(name) && envFileWith(open, name) ? `\${${name}}` : []))
+    const found = names.flatMap((name) => (used.has(name) && envFilesWith(open, name).length > 0 ? `\${${name}}` : []))
     if (found.length > 0)
       warn(
         observer,

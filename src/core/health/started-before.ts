@@ -44,7 +44,7 @@ export async function startedBeforeChange(
   const hasFolder = running.some(({ mounts }) => mounts.some(({ target }) => target === MOUNTED.target))
   const hint = hasFolder
     ? `run \`docker compose restart ${services}\``
-    : `its containers are not connected yet: run ${plenum('adopt --allow-dirty')}, and follow its steps`
+    : `its containers are not connected yet: finish the steps that adopt printed, which end with \`docker compose up -d\`. ${plenum('adopt --allow-dirty')} prints them again`
   return [problem(`Airflow started before ${names} changed`, visible(hint))]
 }
 

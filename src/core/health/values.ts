@@ -93,7 +93,8 @@ export async function checkRevokedValues({ session, states, values, readsValues 
     if (names.length === 0) return []
     const command = entry.declared?.rotate ? 'rotate' : isEnvVarEntry(entry) ? 'set' : 'edit'
     const hint = `replace it with ${plenum(`${command} ${nameOf(session, entry)}`)}`
-    return [problem(`${titleOf(entry)} has a revoked value (${visible(names.join(', '))})`, hint, about(entry))]
+    const fields = isEnvVarEntry(entry) ? '' : ` (${visible(names.join(', '))})`
+    return [problem(`${titleOf(entry)} has a revoked value${fields}`, hint, about(entry))]
   })
   const findings = found.flat()
   if (unread + revoked.unchecked.size > 0)

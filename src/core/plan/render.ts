@@ -67,13 +67,14 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
     plan.changes.filter((change) => change.action === action).map((change) => changeRow(change, all))
   const fromUi = new Set(plan.fromUi)
   const { envVars = [], pendingEnvVars = [] } = plan
+  const created = new Set(changes('create').flatMap(({ kind, id }) => (kind === 'env' ? id : [])))
   return [
     changes('update'),
     changes('create'),
     changes('mark'),
     changes('delete'),
     // In a group of their own, so that many new names never hide a removal.
-    envVars.filter(({ change }) => change !== 'removed').map(envVarRow),
+    envVars.filter(({ name, change }) => change !== 'removed' && !created.has(name)).map(envVarRow),
     envVars.filter(({ change }) => change === 'removed').map(envVarRow),
     plan.drifted.map((drift) => driftRow(drift, now, all)),
     plan.blocked.map(blockedRow),

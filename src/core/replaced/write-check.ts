@@ -9,6 +9,7 @@ import type { VaultClient } from '../../vault/index.ts'
 import type { RevocationCheck } from '../../vault/kv-mount.ts'
 import { locateInHub, owningFolder } from '../apply/locate.ts'
 import type { RevokedValues } from './revoked.ts'
+import { storedEnvName } from '../../hub/env-var-entry.ts'
 
 /** A command that runs for long must notice a new revocation. */
 const MAX_AGE_MS = 10_000
@@ -39,8 +40,10 @@ export function revocationCheck(hub: Hub, client: VaultClient, project?: string)
     refusal(path, [first]) {
       const { kind, id } = locateInHub(hub, path) ?? { kind: 'secret', id: path }
       const what = first === undefined ? 'this version' : `this value for ${first.field}`
+      const variable = storedEnvName({ kind, id })
+      const subject = variable === undefined ? `${what} of ${kind} ${id}` : `this value of ${variable}`
       const of = visible(shellQuote(first?.of ?? `${kind}:${id}`))
-      return new CommandError('value-revoked', visible(`${what} of ${kind} ${id} was revoked`), {
+      return new CommandError('value-revoked', visible(`${subject} was revoked`), {
         hint: `use a new value. If the revocation was a false alarm, run ${plenum(`revoke ${of} --accept`)} first`,
       })
     },

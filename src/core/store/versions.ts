@@ -64,6 +64,22 @@ export async function writeVersion(kv: KvMount, seen: Seen, change: DataChange):
   return { path, version, isLive: true, marks, unsaved: { ...unsaved, ...records } }
 }
 
+/** Rebuilds the history records of an entry's first versions, which an interrupted copy wrote without saving those. */
+export async function recordsOfCopies(
+  kv: KvMount,
+  path: string,
+  origins: readonly (Origin | undefined)[],
+): Promise<CustomMetadata> {
+  const author = origins.length === 0 ? undefined : await kv.author?.()
+  if (author === undefined) return {}
+  const { writes } = await kv.readState(path)
+  const records = writes.map(({ version, at }) => {
+    const origin = origins[version - 1]
+    return origin && changeRecord({ action: 'write', version, at }, author, undefined, origin)
+  })
+  return Object.assign({}, ...records)
+}
+
 /**
  * Returns the connection's summary after a change. For a patch, returns undefined unless the previous version had a
  * summary.

@@ -12,6 +12,7 @@ import { inOwnProjects, notCoveredHint } from '../../core/entries/refusals.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { firstWrite } from '../../core/entries/writers.ts'
+import { envNameOf } from '../../hub/env-var-entry.ts'
 
 export interface ListFilter {
   /** Include only entries whose id contains this text, ignoring case. */
@@ -62,7 +63,7 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
     )
     const isPrivate = entries.some(({ declared }) => !declared) && (await isPrivateStore(session))
     return entries
-      .map((entry) => ({ entry, order: `${entry.project ?? '~'} ${entry.kind} ${entry.id}` }))
+      .map((entry) => ({ entry, order: `${entry.project ?? '~'} ${entry.kind} ${envNameOf(entry) ?? entry.id}` }))
       .sort((a, b) => (a.order < b.order ? -1 : 1))
       .map(({ entry }) => {
         const content = names.get(entry)

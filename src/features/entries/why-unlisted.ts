@@ -1,7 +1,7 @@
 /** Explains a name that an env file sets, but that plenum.yaml does not list under `env_vars`. */
 import { shellQuote } from '../../airflow/index.ts'
 import { isReadAtStart, isReservedName } from '../../base/text/reserved-variables.ts'
-import { envFileWith } from '../../core/entries/outside-vault.ts'
+import { envFilesWith } from '../../core/entries/outside-vault.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { ENV_PREFIX, listEnvVars } from '../../hub/env-var-name.ts'
 import { ENV_NAME } from '../../hub/schema/schema.ts'
@@ -13,7 +13,7 @@ import { storedEnvName } from '../../hub/env-var-entry.ts'
 export function explainUnlisted(open: OpenHub, given: string): (Verdict & { id: string }) | undefined {
   const id = given.startsWith(ENV_PREFIX) ? given.slice(ENV_PREFIX.length) : given
   if (!ENV_NAME.test(id)) return undefined
-  const file = envFileWith(open, id)
+  const [file] = envFilesWith(open, id)
   if (file !== undefined) {
     const reason = `it stayed in ${shown(file)}, so a program gets it only if it loads that file, as Compose can. Plenum did not check that`
     return { id, outcome: 'unknown', reason, hint: howToMove(open, id, file) }

@@ -40,7 +40,7 @@ import { withLease } from '../../core/lease/lease.ts'
 import { isKeptInMemory } from '../../core/entries/alert-list.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { listEnvVars } from '../../hub/env-var-name.ts'
-import { envFileWith } from '../../core/entries/outside-vault.ts'
+import { envFilesWith } from '../../core/entries/outside-vault.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
   /** Performs a dry run, with no changes and no confirmation prompt. Default false. */
@@ -185,12 +185,10 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   const inForce = [scope, ...blocksOf(scope.policies)].map(({ of }) => of)
   const others = await fieldsWithRevokedValues(session, (names) => !names.some((one) => inForce.includes(one)))
   const inFiles = listEnvVars(scope.owned.flatMap(({ declared }) => (declared?.external ? declared : []))).flatMap(
-    ({ name }) => {
-      const file = envFileWith(session, name)
-      return file === undefined
-        ? []
-        : `${shown(file)} still sets ${name}, so Compose and whatever else loads that file KEEP its value`
-    },
+    ({ name }) =>
+      envFilesWith(session, name).map(
+        (file) => `${shown(file)} still sets ${name}, so Compose and whatever else loads that file KEEP its value`,
+      ),
   )
   if (others.length === 0) return inFiles
   return [`a revoked value is also stored in ${abridged(others, 8)}: revoke those entries too`, ...inFiles]

@@ -1,5 +1,5 @@
 /** Commands that take an environment variable's name change only that variable. */
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { usePlaces, foldersOf, plenum } from '../../support/hub-place.helper.ts'
@@ -203,6 +203,9 @@ it('says that Compose keeps the value in .env, whatever happens in Vault', async
   expect(await run('set MAIL_KEY --yes', 'planted-new')).toMatch(warning)
   dotenv('')
   expect(await run('revoke MAIL_KEY --yes')).not.toContain('.env')
+  mkdirSync(join(place.hub, 'airflow'))
+  writeFileSync(join(place.hub, 'airflow/.env'), 'MAIL_KEY=planted-mail\n')
+  expect(await run('revoke MAIL_KEY --yes')).toContain('airflow/.env still sets MAIL_KEY')
 })
 
 it('keeps its earlier value while other variables change', async () => {
@@ -211,6 +214,7 @@ it('keeps its earlier value while other variables change', async () => {
   for (let count = 0; count < 11; count += 1) await run('set MAIL_KEY --yes', `planted-${count}`)
   await run('restore TILL_KEY 1 --yes')
   expect(await value('TILL_KEY')).toBe('planted-till')
+  expect(await run('history MAIL_KEY')).toContain('no longer keeps the versions before 3')
 })
 
 it('finds the code that still reads a renamed variable', async () => {

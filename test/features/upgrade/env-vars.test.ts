@@ -155,7 +155,9 @@ it('gives a starting Airflow every value after a kill at any write, and then fin
   } while (isKilled)
   expect(killedAt.size).toBeGreaterThan(20)
   expect((await atNextStart(place)).old?.GATE_KEY).toBeUndefined()
-  expect((await historyOf(place, 'GATE_KEY')).versions).toHaveLength(3)
+  const { versions } = await historyOf(place, 'GATE_KEY')
+  expect(versions.map(({ reported }) => reported?.via)).toEqual(['set', 'set', expect.any(String)])
+  expect(versions.filter(({ copied }) => copied)).toHaveLength(3)
 })
 
 it('runs again after a backup from before it is restored, and a later revocation still holds', async () => {

@@ -8,6 +8,7 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import { type FileSecret, holds, optionOf, variableParts } from './file-secrets.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 /** Why a secret stays in its file, and what the user can do about it. */
 export interface Reason {
@@ -74,7 +75,9 @@ export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held:
     const [first, ...rivals] = candidates(name, situation)
     if (first === undefined) return []
     // A name has one value in `env_vars`, which Airflow has the first claim to.
-    const differs = { why: 'services have different values for it', todo: `give each its own name, ${AGAIN}` }
+    const command = plenum(`add env OTHER_NAME --name ${name} --to SERVICE`)
+    const todo = `to give a service its own, run ${command} and delete its line in the compose file, ${AGAIN}`
+    const differs = { why: 'services have different values for it', todo }
     const isSplit = recipients.some(
       (one) => one.to === TO_AIRFLOW && one.environment.has(name) && !first.readers.includes(one),
     )

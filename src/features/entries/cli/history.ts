@@ -54,6 +54,8 @@ async function listVersions(options: HistoryFlags, screen: Screen, name: string)
     }),
   ])
   explainGaps(screen, [...versions, ...versions.flatMap(({ deletion }) => deletion ?? [])])
+  const oldest = versions.at(-1)?.version ?? 1
+  if (oldest > 1) screen.say(`Vault no longer keeps the versions before ${oldest}`)
   screen.document({ versions })
   return 0
 }

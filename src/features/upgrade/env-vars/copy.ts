@@ -16,7 +16,7 @@ import { fieldAddress } from '../../../core/replaced/secrets.ts'
 import { authoredMount } from '../../../core/runtime/author.ts'
 import { readHistory, writeHistory } from '../../../core/store/history.ts'
 import { revokedFields } from '../../../core/store/revoked.ts'
-import { writeMarks } from '../../../core/store/versions.ts'
+import { writeMarks, recordsOfCopies } from '../../../core/store/versions.ts'
 import { isEnvVarEntry } from '../../../hub/env-var-entry.ts'
 import type { Origin } from '../../../hub/formats/change-records.ts'
 import { isMarkedFor } from '../../../hub/formats/marks.ts'
@@ -133,7 +133,8 @@ export async function writeCopies(session: Session, copies: readonly Copy[]): Pr
     const isWhole = isSameData((await kv.readValue(entry.path)).data, versions.at(-1)) && loss === undefined
     if (!isWhole) throw new CommandError('upgrade-unfinished', loss ?? `${entry.path} does not have the copied value`)
     const marks = firstMarks(session, declaredEntry({ ...entry, external: true }, undefined))
-    await writeMarks(kv, written, (present) => ({ ...present, ...marks }))
+    const unsaved = { ...(await recordsOfCopies(kv, entry.path, origins.slice(0, done))), ...written.unsaved }
+    await writeMarks(kv, { ...written, unsaved }, (present) => ({ ...present, ...marks }))
   })
 }
 
