@@ -135,7 +135,10 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
 
   it('does not start if Vault rejects the login', async () => {
     const kwargs = JSON.parse(readFileSync(hub.file('team-trading', 'backend_kwargs.json'), 'utf8'))
-    writeFileSync(join(hub.folder, 'wrong.json'), JSON.stringify({ ...kwargs, role_id: 'unknown' }))
+    writeFileSync(
+      join(hub.folder, 'wrong.json'),
+      JSON.stringify({ ...kwargs, role_id: 'unknown', secret_id: crypto.randomUUID() }),
+    )
     const wrong =
       'for name in ${!AIRFLOW__@}; do [[ $name != *KWARGS* ]] || unset $name; done; AIRFLOW__SECRETS__BACKEND_KWARGS=$(cat wrong.json) AIRFLOW__WORKERS__SECRETS_BACKEND_KWARGS=$(cat wrong.json)'
     const { status, errors, report } = await start('team-trading', wrong)
@@ -147,14 +150,14 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     const child = `${REPORT}import plenum_env_vars; assert "kanary-broker" in plenum_env_vars.masks`
     const parent = `import airflow, subprocess, sys; subprocess.run([sys.executable, "-c", ${JSON.stringify(child)}], check=True)`
     const { status, report, errors } = await start('team-trading', ':', parent)
-    expect([status, report.seen.BROKER_TOKEN, report.reads], errors).toEqual([0, 'kanary-broker', []])
+    expect([status, report?.seen.BROKER_TOKEN, report?.reads], errors).toEqual([0, 'kanary-broker', []])
   })
 
   it("takes no name from a value's writer, no reserved name from a list, and does not start without its list", async () => {
     const request = (method: string, path: string, data?: object) =>
       hub.target.request(method, `${hub.name}/data/${path}`, data && { body: { data } })
     const [list, entry] = [`plenum/${hub.name}/env-vars/team-trading`, 'projects/trading/env/PGHOST']
-    const before = (await request('GET', list)).body.data.data
+    const before = (await request('GET', list)).json.data.data
     onTestFinished(() => request('POST', list, before))
     await request('POST', entry, { value: 'planted' })
     const lines = ['LD_PRELOAD', '../x', 'LISTED'].map((name) => ({
@@ -188,7 +191,8 @@ def send_first_list_outdated(self, request, **more):
 requests.Session.send = send_first_list_outdated
 import airflow
 print("report", json.dumps([b"env/BROKER_TOKEN" in lists[0], os.environ.get("BROKER_TOKEN")]))`
-    expect((await start('team-trading', ':', program)).report).toEqual([true, 'kanary-broker'])
+    const { report, errors } = await start('team-trading', ':', program)
+    expect(report, errors).toEqual([true, 'kanary-broker'])
   })
 
   it('sets nothing if a test turns the backend off', async () => {

@@ -17,7 +17,7 @@ const PASSED = { status: 0, said: expect.any(String) }
 const failed = (text: string) => ({ status: 1, said: expect.stringContaining(text) })
 
 it("gives a laptop's hub to the pods, and says when the file is outdated", async () => {
-  const { read, adopt, plenum } = repository('laptop', {
+  const { read, write, adopt, plenum } = repository('laptop', {
     'plenum.yaml': laptopHub('laptop'),
     'deploy/values.yaml': withKey(),
     'deploy/up.sh': 'helm upgrade airflow apache-airflow/airflow -n airflow -f "deploy/values.yaml" --wait\n',
@@ -39,13 +39,12 @@ it("gives a laptop's hub to the pods, and says when the file is outdated", async
   expect((await plenum(['status'])).said).not.toContain('values.plenum.yaml')
   expect((await plenum(['doctor'])).said).not.toContain('values.plenum.yaml')
 
-  expect((await plenum(['set', 'CHAT_TOKEN', '--yes'], KEY)).said).toContain('then upgrade the release')
-  expect(await plenum(['status'])).toMatchObject(
-    failed('values.plenum.yaml is outdated, so pods do not get CHAT_TOKEN'),
-  )
+  expect((await plenum(['set', 'CHAT_TOKEN', '--yes'], KEY)).said).toContain("restart Airflow's pods")
+  expect((await plenum(['status'])).said).not.toContain('values.plenum.yaml')
+  write('plenum.yaml', read('plenum.yaml').replace('backend: plenum', '$&, ui_url: "https://plenum.example.com"'))
+  expect((await plenum(['status'])).said).toContain('values.plenum.yaml is outdated')
   expect((await adopt()).status).toBe(0)
   expect(read('deploy/values.yaml')).toBe(own)
-  expect(filesIn(read('deploy/values.plenum.yaml'))['env_vars.json']).toContain('CHAT_TOKEN')
   expect((await plenum(['status'])).status).toBe(0)
 })
 
@@ -121,8 +120,9 @@ it("leaves an isolated hub's key with all teams until one team lists it", async 
   expect((await adopt(...NEW, '--teams', 'apart')).said).toMatch(/TILL_API_KEY .*every team gets it/)
   expect(await plenum(['add', 'env', 'cranes/TILL_API_KEY', '--yes'], KEY)).toEqual(PASSED)
   expect((await adopt()).said).toMatch(/TILL_API_KEY .*a rollback needs it/)
-  const { variables, teams } = JSON.parse(filesIn(read('values.plenum.yaml'))['env_vars.json'])
-  expect([variables, Object.values(teams)]).toMatchObject([[], [[{ name: 'TILL_API_KEY' }]]])
+  const { lists, teams } = JSON.parse(filesIn(read('values.plenum.yaml'))['env_vars.json'])
+  const own = ['shared', 'team-cranes'].map((name) => `plenum/isolated/env-vars/${name}`)
+  expect([lists, Object.values(teams)]).toMatchObject([undefined, [{ lists: own }]])
   write('dags/ships/a.py', reading('    '))
   expect((await adopt()).said).toContain('but only team cranes gets it from Vault')
 })

@@ -411,6 +411,6 @@ describe('environment variables', () => {
     expect(declared('env_vars')[name]).toEqual(server === 'local' ? { external: true } : undefined)
     await plenum('up --yes')
     const list = await hub.target.request('GET', `${hub.name}/data/plenum/${hub.name}/env-vars/team-trading`)
-    expect(list.body.data.data.json.includes(name)).toBe(server === 'local')
+    expect(list.json.data.data.json.includes(name)).toBe(server === 'local')
   })
 })

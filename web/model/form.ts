@@ -25,7 +25,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
   if (kind !== 'connection') {
     return [...new Set(kind === 'variable' || isEnvVarEntry(entry) ? ['value', ...names] : names)].map((name) => ({
       name,
-      label: splitFieldPath(name).join('.'),
+      label: isEnvVarEntry(entry) && name === 'value' ? 'Value' : splitFieldPath(name).join('.'),
       isExtra: false,
       isSecret: kind === 'secret' || isSensitiveName(id) || entry.declared?.isFernetKey === true,
       isJson: false,

@@ -27,6 +27,7 @@ import { EntryHistory } from './entry-history.tsx'
 import { Rotation, UsedBy } from './entry-published.tsx'
 import { Section } from './entry-section.tsx'
 import { explainDenial, readCurrentCatalogs } from '../vault/current-declarations.ts'
+import { isForAirflow, ownEnvVar } from '../../src/hub/env-var-entry.ts'
 
 interface SideProps {
   readonly seen: EntrySnapshot
@@ -44,6 +45,7 @@ export function EntrySide(props: SideProps) {
   // DAG usage and rotation status are not available for an entry that another project shares. They are stored only in
   // that project's index.
   const isOwn = entry.sharedBy === undefined
+  const variable = entry.declared && ownEnvVar(entry.declared)
   const restore = (number: number) => {
     setParameter('version', String(number))
     prepare(() => prepareRestore(seen, number))
@@ -58,6 +60,7 @@ export function EntrySide(props: SideProps) {
           </div>
         )}
         <div>
+          {variable && isForAirflow(variable) && <UsedBy seen={seen} indexed={indexed} />}
           {isOwn && <EnvVars {...props} />}
           {isOwn && <Rotation seen={seen} indexed={indexed} />}
           {history && (
