@@ -49,6 +49,7 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     expect(stderr, line).not.toMatch(/warning|^ *!|planted/m)
     return stdout
   }
+  const failedStatus = async () => (await user.run('! plenum status')).stdout
   const json = async (line: string) => JSON.parse(await plenum(`${line} --json`))
 
   beforeAll(async () => {
@@ -113,7 +114,7 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     expect((await user.run('plenum run -- env')).stdout).toMatch(/^TILL_KEY=planted-one$/m)
     expect((await user.run('plenum run -- env')).stdout).not.toContain(`planted-${to}`)
     await user.run(`echo planted-new | plenum set ${to} --yes`)
-    if (add !== 'set') await user.run(`plenum revoke ${to} --lift --yes`)
+    await user.run(`plenum revoke ${to} --lift --yes`)
     expect(await plenum('status')).toContain('no problems')
     await plenum(`remove ${to} --yes`)
   })
@@ -138,6 +139,8 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     await plenum('add env SPARE_KEY --to cache --yes', 'planted-spare')
     await user.run('plenum revoke SPARE_KEY --yes')
     expect((await user.run('docker compose config cache')).stdout.match(/planted-\w+/g)).toEqual(['planted-cache'])
+    await user.run('echo planted-next | plenum set SPARE_KEY --yes; plenum revoke SPARE_KEY --lift --yes')
+    expect((await user.run('docker compose config cache')).stdout).toContain('SPARE_KEY: planted-next')
     await user.run('plenum remove SPARE_KEY --yes')
     await user.run('git -c user.name=test -c user.email=test@example.com commit -qam cache; git switch -qc tidy')
     expect((await user.run('plenum remove CACHE_KEY --yes')).stderr).toContain('remove that env_file')
@@ -152,7 +155,7 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     await user.run('docker compose up -d scheduler')
     expect(await plenum('status')).not.toContain('started before')
     await plenum('set TILL_KEY --yes', 'planted-three')
-    const [, restart] = /started before TILL_KEY changed\n.*`(.*)`/.exec(await plenum('status'))
+    const [, restart] = /started before TILL_KEY changed\n.*`(.*)`/.exec(await failedStatus())
     await user.run(restart)
     expect(await plenum('status')).not.toContain('started before')
   })
@@ -163,12 +166,12 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     )
     expect(await plenum('status')).not.toContain('started before')
     await user.run('cp ~/branch.yaml plenum.yaml; plenum up')
-    expect(await plenum('status')).toContain('started before env_vars changed')
+    expect(await failedStatus()).toContain('started before TILL_KEY changed')
     await user.run('docker compose restart scheduler')
   })
 
   it('notices a change whose record shortens the name', async () => {
     await plenum(`set ${'LONG_'.repeat(20)}KEY --yes`, 'planted-long')
-    expect(await plenum('status')).toMatch(/started before \w+_KEY/)
+    expect(await failedStatus()).toMatch(/started before \w+_KEY/)
   })
 })

@@ -232,17 +232,14 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   expect((await inClone('plenum verify --trust')).stderr).toContain('plenum login')
   expect(await host.journal(UNIT)).not.toContain('made-up-key')
 
-  const added = await host.run('printf made-up-new | plenum add env shop/NEW_KEY --to till --yes')
-  const printed = added.stderr.match(/(?<=^ +)plenum .*/gm).join('\n')
-  await host.run(
-    `set -eo pipefail\n${printed.replace('apply', 'apply --yes').replace('ssh root@airflow.example.com', '')}`,
-  )
+  await host.run(`printf made-up-new | plenum add env shop/NEW_KEY --to till --yes; ${TIMER}`)
   expect(await envOf('till@shop')).toContain('NEW_KEY="made-up-new"')
   await host.run('plenum revoke NEW_KEY --yes')
   expect((await host.attempt(TIMER)).status).toBe(1)
   expect(await host.journal(UNIT)).toContain('service till does not get NEW_KEY')
   expect(await envOf('till@shop')).toBe('API_KEY="made-up-key"\n')
-  await host.run(`printf made-up-next | plenum set NEW_KEY --yes; ${TIMER}`)
+  await host.run(`printf made-up-next | plenum set NEW_KEY --yes; plenum revoke NEW_KEY --lift --yes; ${TIMER}`)
+  expect(await envOf('till@shop')).toContain('NEW_KEY="made-up-next"')
 
   expect(await host.run('plenum revoke host:airflow.example.com --drill')).toMatchObject({
     stdout: expect.stringContaining('secret:shop/'),

@@ -68,13 +68,15 @@ function inPod(script: string, env: string[] = []) {
 
 it("exits without its variables, and leaves the cause for the pod's status", () => {
   expect(inPod('airflow scheduler; echo "status $?"; cat /dev/termination-log')).toMatch(
-    /^status 1\nplenum: cannot read env_vars from Vault: Vault at \S+ is unreachable[^]*cannot read FOR_ALL from/,
+    /^status 1\nplenum: cannot read env_vars from Vault: Vault at \S+ is unreachable[^]*cannot read env_vars from/,
   )
 })
 
 it("gives a team's pod the team's list", () => {
   const [{ name, value }] = values.workers.celery.sets[0].env
-  expect(inPod('airflow version', [`${name}=${value}`])).toMatch(/cannot read (?=.*FOR_ALL).*FOR_CRANES/)
+  const script = `python -c 'import airflow, sys; print(sys.modules["plenum_env_vars"].SOURCE["lists"])'`
+  expect(inPod(script, [`${name}=${value}`, 'PLENUM_NO_WAIT=1'])).toMatch(/^\[(?=.*\/shared').*\/team-cranes'/m)
+  expect(inPod(script, ['PLENUM_NO_WAIT=1'])).toMatch(/^\['[^']*\/shared'\]$/m)
 })
 
 it('sends no request from a liveness probe, or from the wait for the database', () => {

@@ -57,10 +57,9 @@ export async function namesAddedSince(at: ListTarget, path: string, time: number
   const then = versions.findLast(({ createdAt }) => createdAt <= time)
   if (then === undefined || then === versions.at(-1)) return []
   const old = await readSecret(client, hub.vault.mount, path, { version: then.version, signal })
-  const text = old.kind === 'found' ? String(old.data.reveal()['json']) : undefined
-  return ((await readList(at, path)) ?? []).flatMap(({ name }) =>
-    text?.includes(`"name":"${name}"`) === false ? name : [],
-  )
+  const text = old.kind === 'found' ? old.data.reveal()['json'] : undefined
+  if (typeof text !== 'string') return []
+  return ((await readList(at, path)) ?? []).flatMap(({ name }) => (text.includes(`"name":"${name}"`) ? [] : name))
 }
 
 /** Includes the lists that plenum.yaml no longer needs, so that they are emptied. */

@@ -2,8 +2,11 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { type ContainerEnv, containerEnvsOf } from '../../hub/env-vars.ts'
+import { roleName } from '../../hub/access/access.ts'
+import { deniedPatterns, denialsIn } from '../../hub/access/denials.ts'
 import type { Hub } from '../../hub/index.ts'
-import { readSecret, type VaultClient } from '../../vault/index.ts'
+import { readPolicy, readSecret, type VaultClient } from '../../vault/index.ts'
+import { unlessDenied } from '../apply/unreadable.ts'
 import { type ListedVariable, textAtKeys } from '../../vault/listed-variables.ts'
 import { listedVariable } from './list-lines.ts'
 import { ENV_LINES, fitsFormat } from './env-text.ts'
@@ -26,23 +29,45 @@ export function listedEnvs(hub: Hub): ListedEnv[] {
   return containerEnvsOf(hub).map((one) => ({ ...one, variables: one.variables.map(listedVariable) }))
 }
 
-/** @throws {VaultError} */
-export async function readContainerEnv(
-  { client, mount, signal }: { readonly client: VaultClient; readonly mount: string; readonly signal?: AbortSignal },
+interface Reader {
+  readonly client: VaultClient
+  readonly mount: string
+  readonly signal?: AbortSignal
+}
+
+/** Reads with a person's token, which a revocation does not stop, so it leaves out what the project is denied. @throws {VaultError} */
+export async function readContainerEnv(at: Reader & { readonly hub: Hub }, env: ListedEnv): Promise<EnvContent> {
+  const role = roleName(at.hub, { kind: 'project', project: env.project })
+  const policy = (await unlessDenied(() => readPolicy(at.client, role, at.signal))) ?? ''
+  const denied = new Set(denialsIn(policy).flatMap(({ of, isWhole }) => (isWhole ? [] : deniedPatterns(policy, of))))
+  return contentOf(at, env, async (path, read) => (denied.has(`${at.mount}/data/${path}`) ? 'hidden' : read()))
+}
+
+/** Reads with the project's own token. A denied entry does not hold back the others. @throws {VaultError} */
+export function readOwnEnv(at: Reader, env: ListedEnv): Promise<EnvContent> {
+  return contentOf(at, env, (_, read) => unlessDenied(read))
+}
+
+async function contentOf(
+  { client, mount, signal }: Reader,
   { service, variables }: ListedEnv,
+  unlessRevoked: <T>(path: string, read: () => Promise<T>) => Promise<T | 'hidden'>,
 ): Promise<EnvContent> {
   const paths = [...new Set(variables.map(({ path }) => path))]
   const reads = new Map(
-    await mapBounded(
-      paths,
-      client.pace,
-      async (path) => [path, await readSecret(client, mount, path, { exactNumbers: true, signal })] as const,
-    ),
+    await mapBounded(paths, client.pace, async (path) => {
+      const read = await unlessRevoked(path, () => readSecret(client, mount, path, { exactNumbers: true, signal }))
+      return [path, read] as const
+    }),
   )
   const values = new Map<string, Sensitive<string>>()
   const problems: string[] = []
   for (const { name, path, keys } of variables) {
     const read = reads.get(path)
+    if (read === 'hidden') {
+      problems.push(`service ${service} does not get ${name}: ${path} is revoked, or the project may not read it`)
+      continue
+    }
     const value = read?.kind === 'found' ? textAtKeys(read.data, keys) : undefined
     const why = value === undefined ? `${path} ${NO_VALUE}` : 'it is over 64 KiB or contains NUL'
     if (value !== undefined && fitsFormat(value, 'compose')) values.set(name, value)

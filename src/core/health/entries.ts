@@ -5,6 +5,9 @@ import { abridged, plural } from '../../base/text/plural.ts'
 import { declareHint, NOT_DECLARED } from '../../hub/external.ts'
 import type { DeclaredEntry } from '../../hub/index.ts'
 import { isFromUi } from '../../hub/formats/marks.ts'
+import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
+import { unsplitHolders } from '../apply/unsplit.ts'
+import type { Entry } from '../entries/entry.ts'
 import { entryMissingError } from '../entries/find.ts'
 import { inOwnProjects, notCoveredHint } from '../entries/refusals.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
@@ -37,6 +40,8 @@ function unfilled(entries: readonly DeclaredEntry[]): Finding[] {
 const namesOf = ({ kind, id, envVars = [] }: DeclaredEntry): string[] =>
   kind === 'secret' && envVars.length > 0 ? envVars.map(({ name }) => name) : [id]
 
+const isEnvVar = ({ declared }: Entry): boolean => declared !== undefined && isEnvVarEntry(declared)
+
 export async function checkEntries(context: CheckContext): Promise<Outcome> {
   const { session, states } = context
   const { live, missing, expiring, hidden } = await states()
@@ -51,10 +56,13 @@ export async function checkEntries(context: CheckContext): Promise<Outcome> {
   const undeclared =
     awaiting.length === 0 ? [] : [note(`${awaiting.length} ${NOT_DECLARED}: ${abridged(awaiting, 3)}`, declareHint())]
   if (all === 0) return { findings: [NONE_DECLARED, ...undeclared] }
-  const absent = missing.flatMap(({ declared, stored }) => (stored === undefined ? (declared ?? []) : []))
+  // Their values are still in the old secret, and another check says to run `upgrade`.
+  const waitsForUpgrade = missing.some(isEnvVar) && (await unsplitHolders(session)).length > 0
+  const unset = waitsForUpgrade ? missing.filter((one) => !isEnvVar(one)) : missing
+  const absent = unset.flatMap(({ declared, stored }) => (stored === undefined ? (declared ?? []) : []))
   const isClone = session.endpoint.kind !== 'remote' && absent.filter((one) => one.external).flatMap(namesOf).length > 1
   const unwritten = absent.filter(({ external }) => !external)
-  const others = missing.filter(({ declared, stored }) => stored !== undefined || (declared?.external && !isClone))
+  const others = unset.filter(({ declared, stored }) => stored !== undefined || (declared?.external && !isClone))
   const findings = [
     ...(isClone ? unfilled(absent) : await pendingFindings(context, unwritten.map(addressOfEntry), 'missing')),
     ...others.flatMap((entry) => {

@@ -38,7 +38,9 @@ export async function requireOwnEnvFolders(
 }
 
 function grantedFolders(all: readonly (Desired | Actual)[]): Set<string> {
-  const texts = all.flatMap((one) => (one.kind === 'policy' ? String(one.settings['rules']) : []))
+  const texts = all
+    .flatMap((one) => (one.kind === 'policy' ? [one.settings['rules']] : []))
+    .filter((one) => typeof one === 'string')
   return new Set(
     texts.flatMap((text) => [...text.matchAll(/^path "(.*\/env)\/\*"/gm)].flatMap(([, path]) => path ?? [])),
   )

@@ -25,7 +25,7 @@ export async function writeContainerEnvs(
   for (const env of servesContainers(open) ? listedEnvs(open.hub) : []) {
     const { service, file } = env
     try {
-      const content = await readContainerEnv({ client, mount: open.hub.vault.mount, signal }, env)
+      const content = await readContainerEnv({ client, hub: open.hub, mount: open.hub.vault.mount, signal }, env)
       makePrivateFolder(envFolderOf(open))
       writePrivateFile(join(envFolderOf(open), file), content.text.reveal())
       found.push(...content.problems.map((text) => ({ service, text })))

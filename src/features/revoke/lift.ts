@@ -27,6 +27,7 @@ import { changePolicies } from '../../core/apply/write-policy.ts'
 import { blocksIn, type DenyBlock, forgetBlocks, isSameBlock } from '../../core/records/active-revocations.ts'
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { markBlocked } from '../../core/incidents/exposure.ts'
+import { refreshEnvFiles } from '../../core/runtime/refresh-env.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 
@@ -187,6 +188,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       if (signingIn.length > 0) await revokeTokensWithPolicies(session, signingIn, false)
       if (risk !== undefined) await markBlocked(session, cut)
       await removeBlocks(session, of, { ...read, blocks })
+      await refreshEnvFiles(hub, session.client, session.observer)
     }
     const steps = [{ says, take: () => withLease(session, {}, lift) }, withdraw]
     return { ...(await executeAccessSteps(session, steps, options)), next }

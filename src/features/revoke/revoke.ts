@@ -36,6 +36,7 @@ import type { NextStep } from '../../core/incidents/next-steps.ts'
 import { isUser, type Login } from './subject.ts'
 import { fieldsWithRevokedValues, rememberValues, valuesNotRecorded } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
+import { refreshEnvFiles } from '../../core/runtime/refresh-env.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import { isKeptInMemory } from '../../core/entries/alert-list.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
@@ -144,6 +145,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
       const { recordGap, ...closed } = await blockAccess(session, scope, isDrill, pendingId)
       const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
       if (!isDrill) await logRevocation(hub, session, { kind: 'revoked', name: scope.of })
+      if (!isDrill) await refreshEnvFiles(hub, session.client, observer)
       const issued = scope.ending?.suspects.map(withoutMetadata) ?? []
       const further = [
         ...(recordGap === undefined ? [] : [recordGap]),
@@ -294,9 +296,7 @@ function stepsOf(session: Session, scope: Scope): string[] {
     ...(names.length === 0 ? [] : [`leave ${abridged(names, 8)} set in running programs: restart Airflow to end that`]),
     ...(services.length === 0
       ? []
-      : [
-          `leave the values in the env files and containers of ${abridged(services, 8)}: replace the values to end that`,
-        ]),
+      : [`leave the values in the containers of ${abridged(services, 8)}: replace the values to end that`]),
     ...reach.flatMap(({ declared }) =>
       declared && isKeptInMemory(session.hub, declared)
         ? `leave ${declared.id} in the memory of a running Airflow, for alerts during an outage: restart it to end that`

@@ -1,6 +1,6 @@
 /** Reads Vault with one of a host's roles. The env file of a compose service is read with its own project's. */
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { type EnvContent, type ListedEnv, readContainerEnv } from '../../../core/env-files/container-env.ts'
+import { type EnvContent, type ListedEnv, readOwnEnv } from '../../../core/env-files/container-env.ts'
 import type { HostLogin } from '../../../core/hosts/login-file.ts'
 import { hostConnection } from '../../../core/hosts/session.ts'
 import type { Credentials } from '../../../core/runtime/credential-files.ts'
@@ -41,7 +41,7 @@ export function readAsProject(
     if (env.list !== undefined && !lines)
       throw new CommandError('hub-unpublished', `Vault has no list at ${env.list}: run ${plenum('apply')}`)
     const listed = lines ? { ...env, variables: variablesOfService(lines, env.service) } : env
-    const content = await readContainerEnv({ client, mount, signal }, listed)
+    const content = await readOwnEnv({ client, mount, signal }, listed)
     await revokeSelf(client, signal)
     return { ...content, env: listed }
   })
