@@ -6,7 +6,7 @@ import { roleName } from '../../hub/access/access.ts'
 import { deniedPatterns, denialsIn } from '../../hub/access/denials.ts'
 import type { Hub } from '../../hub/index.ts'
 import { readPolicy, readSecret, type VaultClient } from '../../vault/index.ts'
-import { unlessDenied } from '../apply/unreadable.ts'
+import { ignoring } from '../../vault/errors.ts'
 import { type ListedVariable, textAtKeys } from '../../vault/listed-variables.ts'
 import { listedVariable } from './list-lines.ts'
 import { ENV_LINES, fitsFormat } from './env-text.ts'
@@ -38,20 +38,20 @@ interface Reader {
 /** Reads with a person's token, which a revocation does not stop, so it leaves out what the project is denied. @throws {VaultError} */
 export async function readContainerEnv(at: Reader & { readonly hub: Hub }, env: ListedEnv): Promise<EnvContent> {
   const role = roleName(at.hub, { kind: 'project', project: env.project })
-  const policy = (await unlessDenied(() => readPolicy(at.client, role, at.signal))) ?? ''
+  const policy = (await readPolicy(at.client, role, at.signal).catch(ignoring('vault-denied'))) ?? ''
   const denied = new Set(denialsIn(policy).flatMap(({ of, isWhole }) => (isWhole ? [] : deniedPatterns(policy, of))))
-  return contentOf(at, env, async (path, read) => (denied.has(`${at.mount}/data/${path}`) ? 'hidden' : read()))
+  return contentOf(at, env, async (path, read) => (denied.has(`${at.mount}/data/${path}`) ? undefined : read()))
 }
 
 /** Reads with the project's own token. A denied entry does not hold back the others. @throws {VaultError} */
 export function readOwnEnv(at: Reader, env: ListedEnv): Promise<EnvContent> {
-  return contentOf(at, env, (_, read) => unlessDenied(read))
+  return contentOf(at, env, (_, read) => read().catch(ignoring('vault-denied')))
 }
 
 async function contentOf(
   { client, mount, signal }: Reader,
   { service, variables }: ListedEnv,
-  unlessRevoked: <T>(path: string, read: () => Promise<T>) => Promise<T | 'hidden'>,
+  unlessRevoked: <T>(path: string, read: () => Promise<T>) => Promise<T | undefined>,
 ): Promise<EnvContent> {
   const paths = [...new Set(variables.map(({ path }) => path))]
   const reads = new Map(
@@ -64,11 +64,11 @@ async function contentOf(
   const problems: string[] = []
   for (const { name, path, keys } of variables) {
     const read = reads.get(path)
-    if (read === 'hidden') {
+    if (read === undefined) {
       problems.push(`service ${service} does not get ${name}: ${path} is revoked, or the project may not read it`)
       continue
     }
-    const value = read?.kind === 'found' ? textAtKeys(read.data, keys) : undefined
+    const value = read.kind === 'found' ? textAtKeys(read.data, keys) : undefined
     const why = value === undefined ? `${path} ${NO_VALUE}` : 'it is over 64 KiB or contains NUL'
     if (value !== undefined && fitsFormat(value, 'compose')) values.set(name, value)
     else problems.push(`service ${service} does not get ${name}: ${why}`)

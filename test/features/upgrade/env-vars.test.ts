@@ -165,6 +165,7 @@ it('runs again after a backup from before it is restored, and a later revocation
   await run(place, 'upgrade --yes')
   await run(place, `backup restore --from ${place.home}/backups --identity ${place.home}/backup.key --overwrite --yes`)
   expect(await run(place, 'up --detach', 1)).toContain('upgrade-needed')
+  expect(await run(place, 'status', 1)).toMatch(/^(?![^]*has no value)[^]*plenum upgrade/)
   await run(place, 'upgrade --yes')
   expect(await run(place, 'show GATE_KEY --reveal')).toBe('made-up-gate-3\n')
   expect(await run(place, 'show CRANE_TOKEN --reveal', 1)).toContain('has no value')
