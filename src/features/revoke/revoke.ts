@@ -291,12 +291,14 @@ function stepsOf(session: Session, scope: Scope): string[] {
   const listed = reach.flatMap(({ declared }) => declared?.envVars ?? [])
   const names = listed.filter(isForAirflow).map(({ name }) => name)
   const services = [...new Set(listed.flatMap(containersOf))]
+  // Only the revocation of an entry takes its variables out of the env files.
+  const keepers = /^(?:connection|variable|secret):/.test(scope.of) ? 'containers' : 'env files and containers'
   return [
     ...blockingStepsOf(session, scope),
     ...(names.length === 0 ? [] : [`leave ${abridged(names, 8)} set in running programs: restart Airflow to end that`]),
     ...(services.length === 0
       ? []
-      : [`leave the values in the containers of ${abridged(services, 8)}: replace the values to end that`]),
+      : [`leave the values in the ${keepers} of ${abridged(services, 8)}: replace the values to end that`]),
     ...reach.flatMap(({ declared }) =>
       declared && isKeptInMemory(session.hub, declared)
         ? `leave ${declared.id} in the memory of a running Airflow, for alerts during an outage: restart it to end that`
