@@ -277,7 +277,9 @@ it.each(['linked', 'mounted'])('keeps every variable a variable when code is %s 
   if (how === 'linked') symlinkSync(outside, join(folder, 'plugins'))
   else appendFileSync(join(folder, 'compose.yaml'), `    volumes: ["${outside}:/opt/airflow/plugins"]\n`)
   await adoptAssumingTrial(folder, YES)
-  expect(filesOf(folder)['plenum.yaml']).toMatch(/AIRFLOW_VAR_GATE_TOKEN: \{ secret[^]*PIT_TOKEN: \{ secret/)
+  expect(filesOf(folder)['plenum.yaml']).toContain(
+    '    env_vars:\n      AIRFLOW_VAR_GATE_TOKEN: { external: true }\n      PIT_TOKEN: { external: true }\n',
+  )
 })
 
 it.each(['there', 'missing'])(
