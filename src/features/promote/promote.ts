@@ -176,7 +176,6 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   })
 }
 
-/** Returns the entries to promote, each with its path in the target. */
 /** An entry's ID comes first, unless the name starts with `env:`. @throws {CommandError} */
 function idToPromote(from: Side, to: Side, name: string, project: string | undefined): string {
   if ([to, from].some(({ entries }) => [...entries.values()].some(({ id }) => id === name))) return name
@@ -189,6 +188,7 @@ function idToPromote(from: Side, to: Side, name: string, project: string | undef
   return `secret:${variable.entry.id}`
 }
 
+/** Returns the entries to promote, each with its path in the target. */
 async function selectEntries(
   from: Side,
   to: Side,
