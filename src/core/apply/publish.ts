@@ -132,8 +132,6 @@ export async function publishPolicies(
     names.map((name) => `${POLICIES}/${name}`),
     signal,
   )
-  // A pipeline may not delete a removed project's policies, so it empties them.
-  const emptied = markedPolicy(hub, 'a removed project: no access', [])
   const taken = await changePolicies({ client, hub, signal }, (edit) =>
     mapBounded(names, client.pace, async (name, index) => {
       onProgress?.(index, names.length)
@@ -144,11 +142,10 @@ export async function publishPolicies(
         // Nobody has a role in a project whose policies do not exist yet.
         if (grant?.project !== undefined && !listed.includes(name)) return []
         const there = await unlessDenied(() => readPolicy(client, name, signal))
-        return there?.trimEnd() === (text ?? emptied).trimEnd() ? [] : 'hidden'
+        return there?.trimEnd() === text?.trimEnd() ? [] : 'hidden'
       }
-      const next = text ?? (may(`${POLICIES}/${name}`, 'delete') === false ? emptied : undefined)
       const now = await unlessDenied(() =>
-        edit(name, (there) => (there === undefined || isMarkedPolicy(hub, there) ? next : there)),
+        edit(name, (there) => (there === undefined || isMarkedPolicy(hub, there) ? text : there)),
       )
       if (now === 'hidden') return now
       return text === undefined || now === text ? [] : [name]

@@ -32,7 +32,7 @@ export function readRunnerLogin(hub: string, environment: string): (Credentials 
   })
 }
 
-/** A pipeline writes other roles' policies, so whoever also holds such a role can gain any permission. @throws {CommandError} */
+/** A runner's jobs run the code of whoever can merge, so no other login may be within their reach. @throws {CommandError} */
 export function requireRunnerApart(purpose: HostPurpose | 'server'): void {
   const others = purpose === 'ci' ? /^plenum(?:$|-credentials-|-maintenance-)/ : /^plenum-runner-/
   const found = readdirSync('/var/lib').flatMap((name) => (others.test(name) ? `/var/lib/${name}` : []))

@@ -48,14 +48,14 @@ import { checkEnforcement, warnOfUncheckedRevocations } from '../credentials/los
 import type { ReadActualOptions } from '../apply/read-options.ts'
 import { withoutDeletions, withUndeclaredParts, withRulesFor } from '../plan/other-branches.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
-import { type ProjectAccessOptions, withoutIdleAccess, withoutReordered } from './project-access.ts'
+import { type WaitingOptions, withoutReordered, withoutWaitingAccess } from './waiting-access.ts'
 import { applyOrder, withListChanges } from './list-changes.ts'
 import { requireNoSplitDeclared, unsplitHolders } from '../apply/unsplit.ts'
 import { requireOwnEnvFolders } from './env-folders.ts'
 import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
 
 export interface ComparisonOptions
-  extends ProjectAccessOptions,
+  extends WaitingOptions,
     Pick<StorePlace, 'endpoint'>,
     Pick<ReadActualOptions, 'onValue'>,
     Pick<ConfinedOptions, 'adding'>,
@@ -183,9 +183,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)
     if (isConfined(hub.target))
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
-    if (hub.target.kind === 'remote' && project === undefined)
-      plan = await withoutIdleAccess(hub, plan, actual, options)
-    if (options.isCheck !== true && !partial) await requireWritablePolicies(hub, plan, options)
+    if (hub.target.kind === 'remote') plan = await withoutWaitingAccess(hub, plan, actual, options)
     return withCaution(hub, plan)
   })
 }
@@ -232,7 +230,7 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
   const caution =
     others === undefined
       ? OPERATOR_CAUTION
-      : `the \`operator\` and \`ci\` roles can write policies, and can use that to reach the entries of ${others}\n${OPERATOR_CAUTION}`
+      : `the \`operator\` role can write policies, and can use that to reach the entries of ${others}\n${OPERATOR_CAUTION}`
   const cautions = new Map([[operator, caution]])
   for (const role of accessOf(hub, target).roles.filter(hasExternalLogin))
     cautions.set(addressOf('policy', role.name), `Airflow gets no role: ${attachPolicyHint(role)}`)

@@ -7,8 +7,7 @@
  *   cover `…/PLENUM-X-CI`, which is the same policy. The rules therefore never rely on a deny, and list what may be
  *   written instead.
  * - `auth/approle/role/plenum-x-*` also covers `…/role/plenum-x-airflow/secret-id`, and no rule with `+` takes
- *   precedence over it. Permission to write roles by prefix would include issuing their secret IDs, so the CI rules
- *   list each role by its full name.
+ *   precedence over it. Permission to write roles by prefix therefore includes issuing their secret IDs.
  */
 import { outsideRefusal } from '../allow-list.ts'
 import { entriesOfProject } from '../entry-groups.ts'
@@ -72,39 +71,17 @@ export function projectRules(hub: Hub, project: string): PolicyRule[] {
 }
 
 /**
- * Returns the policy rules that CI needs to run `plenum plan` and `plenum apply`. CI cannot enable engines, issue
- * credentials, or change the `ci` and `operator` policies. The `operator` role is therefore needed for the first apply,
- * and again when a new project needs its own role.
+ * Returns the policy rules that CI needs to run `plenum plan` and `plenum apply`.
  *
- * `writable` lists the policies that CI may write: Airflow's policy and each declared project's policy. CI may also
- * configure the AppRoles with the same names. It cannot set a role_id or turn off `bind_secret_id`, which would let it
- * log in as those roles without a secret ID.
- *
- * As a result, CI controls what Airflow and the projects may read, but cannot log in as any of them.
+ * CI writes no policy and no role. Whoever can merge a DAG also has Airflow's login, and could give that any permission.
  */
-export function ciRules(hub: Hub, writable: readonly string[], roleSettings: readonly string[]): PolicyRule[] {
+export function ciRules(hub: Hub): PolicyRule[] {
   const prefix = namePrefix(hub)
-  const parameters = Object.fromEntries(
-    roleSettings.map((name) => [name, name === 'bind_secret_id' ? true : 'any'] as const),
-  )
   return [
     ...stateRules(hub),
     ...entryRules(hub.vault.mount, foldersOf(hub), CI_ON_ENTRIES),
     { path: { startingWith: `${POLICIES}/${prefix}` }, capabilities: ['read'], why: "compare the hub's policies" },
     { path: { startingWith: `${ROLES}/${prefix}` }, capabilities: ['read'], why: "compare the hub's roles" },
-    ...writable.flatMap((name): PolicyRule[] => [
-      {
-        path: { exact: `${POLICIES}/${name}` },
-        capabilities: ['create', 'read', 'update', 'delete'],
-        why: `policy ${name}`,
-      },
-      {
-        path: { exact: `${ROLES}/${name}` },
-        capabilities: ['create', 'read', 'update', 'delete'],
-        parameters,
-        why: `role ${name}: its settings, not its secret-ids`,
-      },
-    ]),
   ]
 }
 

@@ -43,7 +43,7 @@ import { teamCiRules } from './team-ci-policy.ts'
 import {
   anyIdRules,
   catalogRules,
-  ciRulesForPeople,
+  ciCatalogRules,
   type Grant,
   grantPolicy,
   grantRules,
@@ -293,7 +293,7 @@ function textOf(
   confinedTo: HubAccess['confinedTo'],
   target?: VaultTarget,
 ): string {
-  const [readers, rules] = contentOf(hub, purpose, mounts, target)
+  const [readers, rules] = contentOf(hub, purpose, mounts)
   rules.push(...envVarRules(hub, purpose))
   if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, pipelineMounts, 'read'))
   if (purpose.kind === 'operator')
@@ -306,12 +306,7 @@ function textOf(
   return markedPolicy(hub, readers, confine(hub, confinedTo, rules))
 }
 
-function contentOf(
-  hub: Hub,
-  purpose: RolePurpose,
-  mounts: readonly string[],
-  target: VaultTarget | undefined,
-): [readers: string, PolicyRule[]] {
+function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [readers: string, PolicyRule[]] {
   switch (purpose.kind) {
     case 'airflow':
       return ['Airflow: its connections and variables', airflowRules(hub, [undefined])]
@@ -341,7 +336,7 @@ function contentOf(
       ]
     }
     case 'ci':
-      return ['a pipeline that runs plenum plan and plenum apply', rulesOfCi(hub, mounts, target)]
+      return ['a pipeline that runs plenum plan and plenum apply', rulesOfCi(hub, mounts)]
     case 'operator':
       return [
         'a person who runs the hub',
@@ -360,14 +355,6 @@ function layoutRules(hub: Hub): PolicyRule[] {
   return layoutPolicies(hub).map((name) => mayRead(`${POLICIES}/${name}`, 'see whether teams are apart in this Vault'))
 }
 
-function rulesOfCi(hub: Hub, mounts: readonly string[], target: VaultTarget | undefined): PolicyRule[] {
-  const writable = purposesOf(hub, target)
-    .filter(({ kind }) => kind !== 'ci' && kind !== 'operator')
-    .map((purpose) => roleName(hub, purpose))
-  return [
-    ...ciRules(hub, writable, SETTING_NAMES),
-    ...platformRoleRules(hub, mounts, 'read'),
-    ...ciRulesForPeople(hub),
-    ...revokedRules(hub),
-  ]
+function rulesOfCi(hub: Hub, mounts: readonly string[]): PolicyRule[] {
+  return [...ciRules(hub), ...platformRoleRules(hub, mounts, 'read'), ...ciCatalogRules(hub), ...revokedRules(hub)]
 }

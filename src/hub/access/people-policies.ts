@@ -303,28 +303,13 @@ export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   ]
 }
 
-/**
- * Returns the policy rules that let CI update the user policies and Vault's copy of the declarations in plenum.yaml.
- */
-export function ciRulesForPeople(hub: Hub): PolicyRule[] {
-  const capabilities = ['create', 'read', 'update'] as const
+/** Returns the policy rules that let CI update Vault's copy of the declarations in plenum.yaml. */
+export function ciCatalogRules(hub: Hub): PolicyRule[] {
   const { mount } = hub.vault
+  const folder = catalogFolder(hub.name)
   return [
-    {
-      path: { below: `${mount}/data/${catalogFolder(hub.name)}` },
-      capabilities: [...capabilities, 'delete'],
-      why: 'catalogs',
-    },
-    {
-      path: { below: `${mount}/metadata/${catalogFolder(hub.name)}` },
-      capabilities: ['list'],
-      why: 'names of catalogs',
-    },
-    ...grantsOf(hub).map((grant) => ({
-      path: { exact: `${POLICIES}/${grantPolicy(hub, grant)}` },
-      capabilities,
-      why: 'a policy for people',
-    })),
+    { path: { below: `${mount}/data/${folder}` }, capabilities: ['create', 'read', 'update', 'delete'], why: 'catalogs' },
+    { path: { below: `${mount}/metadata/${folder}` }, capabilities: ['list'], why: 'names of catalogs' },
   ]
 }
 

@@ -1,0 +1,119 @@
+/**
+ * Takes the policies and roles out of a plan whose token may not write them, as a pipeline's may not. They wait for the
+ * operator. A grant that waits is a note, and a withdrawal blocks the plan.
+ */
+import { abridged } from '../../base/text/plural.ts'
+import { grantPolicyText, roleName } from '../../hub/access/access.ts'
+import { POLICIES, ROLES } from '../../hub/access/access-policies.ts'
+import {
+  accessOf,
+  grantPolicy,
+  grantsOf,
+  type Hub,
+  type HubAccess,
+  isGrantPolicy,
+  isVaultRole,
+  locationOfRole,
+  namesIn,
+  roleIdOf,
+  vaultNameOf,
+} from '../../hub/index.ts'
+import { isRoleIdle } from '../../hub/env-vars.ts'
+import { listPolicies, readPolicy } from '../../vault/index.ts'
+import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
+import { isMarkedPolicy, policiesOfRole } from '../apply/read-access.ts'
+import { type Actual, addressOf, type Blocked, type Change, idOf, isEntry, type Plan } from '../plan/index.ts'
+import { warn } from '../runtime/observer.ts'
+import { type OpenHub } from '../runtime/open-hub.ts'
+import type { ExecuteOptions } from './execute-plan.ts'
+import { projectFolder } from '../../hub/layout.ts'
+import { plenum } from '../../base/findings/command-line.ts'
+import { effectOf, entriesIn, storedPolicy } from './access-changes.ts'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { needsUpgrade } from '../runtime/environment-record.ts'
+import { parseRoleLocation } from '../../hub/access/role-location.ts'
+import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
+
+export interface WaitingOptions extends ExecuteOptions {
+  /** The plan is for a health check, so what can wait is left out even if the token could write it. */
+  readonly isCheck?: boolean | undefined
+}
+
+/** The maintenance service cannot know the order of the projects in plenum.yaml, and Vault ignores the order of rules. */
+export function withoutReordered(plan: Plan, actual: readonly Actual[], { policies }: HubAccess): Plan {
+  const sorted = (text = ''): string => text.trimEnd().split('\n\n').sort().join('\n\n')
+  const isReordered = ({ kind, address }: Change): boolean =>
+    kind === 'policy' && sorted(storedPolicy(actual, idOf(address))) === sorted(policies.get(idOf(address)))
+  return { ...plan, changes: plan.changes.filter((one) => !isReordered(one)) }
+}
+
+/** @throws {CommandError | VaultError} */
+export async function withoutWaitingAccess(
+  open: OpenHub,
+  plan: Plan,
+  actual: readonly Actual[],
+  options: WaitingOptions & { readonly partial?: boolean; readonly project?: string | undefined },
+): Promise<Plan> {
+  const { hub, environment } = open
+  const { client, access, observer, signal, isCheck = false, partial = false, project } = options
+  const changes = plan.changes.filter(({ kind }) => kind === 'policy' || kind === 'role')
+  const may = await capabilitiesOn(client, isCheck ? [] : changes.map(pathOf), signal)
+  const denied = changes.filter((one) => may(pathOf(one), 'create', 'update', 'delete') === false)
+  const outdated = denied.find(({ action }) => action !== 'create')
+  if (outdated !== undefined && !partial && (await needsUpgrade({ ...open, client, signal })) !== false)
+    throw upgradeNeeded(outdated.address.replace(':', ' '))
+  const byEffect = Map.groupBy(isCheck ? changes : denied, (one) => effectOf(hub, access, one, actual))
+  const { grant = [], needed = [], withdrawal = [] } = Object.fromEntries(byEffect)
+  // A check reports whatever else is not applied as a problem.
+  const noted = isCheck ? grant : [...needed, ...grant]
+  const blocking = isCheck ? [] : withdrawal
+  const hint = `ask the hub's operator to run ${plenum('apply', environment)}`
+  if (noted.length > 0) {
+    const effect = !isCheck && needed.length > 0 ? '. Until then, some entries are stored but not served' : ''
+    const addresses = noted.map(({ address }) => address)
+    warn(observer, `waiting for the operator: ${abridged(addresses, 3)}${effect}`, hint, 'apply-left-to-operator')
+  }
+  const blocked = [
+    ...blocking.map(({ kind, address }) => ({ kind, address, text: WITHDRAWAL })),
+    ...(project === undefined && (isCheck || !partial) ? await findExcessGrants(hub, options) : []),
+  ]
+  const dropped = new Set([...noted, ...blocking])
+  return {
+    ...plan,
+    changes: plan.changes.filter((one) => !dropped.has(one)),
+    blocked: [...plan.blocked, ...blocked.map((one) => ({ ...one, hint }))],
+  }
+}
+
+const WITHDRAWAL = 'it gives access that plenum.yaml no longer does, and this token may not change it'
+
+function pathOf({ kind, address }: Change): string {
+  if (kind === 'policy') return `${POLICIES}/${idOf(address)}`
+  const { mount, name } = parseRoleLocation(idOf(address))
+  return `auth/${mount}/role/${name}`
+}
+
+/**
+ * Finds the projects whose members can still reach an entry that they no longer should. A project's user policies are
+ * written together, and that of `edit` names every path.
+ */
+async function findExcessGrants(hub: Hub, { client, signal, isCheck }: WaitingOptions): Promise<Omit<Blocked, 'hint'>[]> {
+  const listed = await unlessDenied(() => listPolicies(client, signal))
+  if (listed === 'hidden') return []
+  const names = listed.filter((name) => name.startsWith(`${grantPolicy(hub, { role: 'edit' })}-`))
+  const may = await capabilitiesOn(client, isCheck ? [] : names.map((name) => `${POLICIES}/${name}`), signal)
+  const wanted = new Map(grantsOf(hub).map((grant) => [grantPolicy(hub, grant), grant]))
+  const fixed = names.filter((name) => isCheck || may(`${POLICIES}/${name}`, 'update') === false)
+  const found = await mapBounded(fixed, client.pace, async (name): Promise<Omit<Blocked, 'hint'> | []> => {
+    const stored = await unlessDenied(() => readPolicy(client, name, signal))
+    if (stored === undefined || !isMarkedPolicy(hub, stored)) return []
+    const grant = wanted.get(name)
+    const text = grant ? grantPolicyText(hub, grant, undefined, hub.projects.length === 1) : ''
+    if (text.trimEnd() === stored.trimEnd()) return []
+    const allowed = new Set(entriesIn(hub, text))
+    const ids = entriesIn(hub, stored).flatMap((entry) => (allowed.has(entry) ? [] : entry.id))
+    if (ids.length === 0) return []
+    return { kind: 'policy', address: addressOf('policy', name), text: `it still gives users access to ${abridged(ids, 3)}` }
+  })
+  return found.flat()
+}
