@@ -11,6 +11,7 @@ import type { YES } from './shared-options.ts'
 import { plural } from '../base/text/plural.ts'
 import { confirmOrFail } from './confirm.ts'
 import { countChanges } from '../core/plan/summary.ts'
+import { plenum } from '../base/findings/command-line.ts'
 
 /** Prints the result of an apply and returns the exit status. */
 export function reportApplied({ plan, applied }: Applied, screen: Screen): number {
@@ -51,6 +52,8 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
   if (plan.changes.length > 0) screen.say(applySummary(applied))
   if (plan.envVars !== undefined && notDone.length + left === 0)
     screen.say('Airflow gets the changed names under env_vars when it restarts')
+  if (plan.hosts !== undefined && notDone.length + left === 0)
+    screen.say(`each host takes its files within a minute, and ${plenum('status')} then says how to restart Airflow`)
   if (left > 0)
     screen.sayAlways(`interrupted: ${done.length} applied, ${left} remaining; run the command again to continue`)
   screen.document({ plan: planDocument(plan), applied })

@@ -92,6 +92,7 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const pending = [
     ...present(plan.changes.filter((one) => !atStart.includes(one))),
     ...(plan.envVars ?? []).flatMap(({ name }) => (unset.has(name) ? [] : (`env:${name}` as const))),
+    ...(plan.hosts ?? []).map(({ host }) => `host:${host}` as const),
   ]
   const { pendingEnvVars = [] } = plan
   const blocked = groupBy(plan.blocked, ({ hint }) => hint)

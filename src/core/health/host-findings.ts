@@ -15,11 +15,14 @@ import { hostUnitName } from '../systemd/unit-name.ts'
 import { lookupsOf } from '../verify/lookup.ts'
 import { type Finding, note, notChecked, problem } from './outcome.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import type { HostOrder } from '../hosts/order.ts'
 
 export interface KnownHost {
   readonly host: string
   /** Undefined if there is none, or if it is damaged. */
   readonly report: HostReport | undefined
+  /** Undefined if an earlier release invited the host. */
+  readonly order?: HostOrder | undefined
   readonly hasReported: boolean
   readonly isRevoked: boolean
 }
@@ -62,7 +65,7 @@ function joinAgain(host: string, { environment }: Situation): string {
   return `run \`${inviteCommand({ purpose: 'airflow', host, environment })}\`, and join with that invitation`
 }
 
-function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Finding[] {
+function ofHost({ host, report, order, hasReported }: KnownHost, at: Situation): Finding[] {
   const { hub, environment, now, restoredAt } = at
   const unit = hostUnitName('airflow', hub.name, environment)
   const journal = `run \`journalctl -u ${unit}\` there`
@@ -89,7 +92,14 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
       ),
     ]
   const checkedAt = new Date(report.at).toISOString()
-  const findings = ofReport(host, report, at)
+  const isBehind = order !== undefined && report.orderedAt !== undefined && report.orderedAt < order.at
+  // What the report says about the earlier files may be fixed already.
+  if (isBehind && now - order.at < SLACK_MS)
+    return [notChecked(`${NOT_ASKED}: ${host} is taking its new files`, 'wait a minute', { code: VERDICT })]
+  const findings = [
+    ...(isBehind ? [problem("the host has not taken Airflow's new files", `${journal}; for a new address or CA, ${joinAgain(host, at)}`)] : []),
+    ...ofReport(host, report, at),
+  ]
   const { answeredAt = report.at } = report
   if (answeredAt < report.at && !isLongAgo(answeredAt) && findings.every(({ state }) => state !== 'problem'))
     findings.push(note('Airflow has stopped answering', findings[0]?.hint ?? journal))
@@ -102,7 +112,7 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
 }
 
 /** A host looks up whatever is in its role's folders, but only declared entries have to arrive. */
-function ofReport(host: string, { role: name, listed, lists = [], findings }: HostReport, at: Situation): Finding[] {
+function ofReport(host: string, { role: name, listed, lists = [], orderedAt, findings }: HostReport, at: Situation): Finding[] {
   const role = readersOf(accessOf(at.hub, at.target)).find((one) => one.name === name)
   if (role === undefined)
     return [problem(`Airflow uses role ${name}, which the hub no longer has`, joinAgain(host, at))]
@@ -110,8 +120,8 @@ function ofReport(host: string, { role: name, listed, lists = [], findings }: Ho
   const unlisted = [...declared].filter((one) => /^(?:env|option):/.test(one) && !listed.includes(one))
   const added = unlisted.filter((one) => lists.length > 0 && one.startsWith('env:'))
   const lacking = unlisted.filter((one) => !added.includes(one))
-  const rejoin = `${joinAgain(host, at)}, then restart Airflow`
-  const askAgain = `restart Airflow, and run \`systemctl start ${hostUnitName('airflow', at.hub.name, at.environment)}\` there`
+  const rejoin = `${orderedAt === undefined ? joinAgain(host, at) : `run ${plenum('apply')} as the operator`}, then restart Airflow`
+  const askAgain = 'restart Airflow, and wait a minute for the next report'
   return [
     ...(lacking.length === 0 ? [] : [problem(`Airflow is not set up to get ${abridged(lacking, 3)}`, rejoin)]),
     ...(added.length === 0 ? [] : [problem(`Airflow lacked ${abridged(added, 3)} at the last report`, askAgain)]),

@@ -13,6 +13,7 @@ import type { Session } from '../entries/find.ts'
 import { hostReport } from '../records/host-report.ts'
 import { readRecord } from '../records/vault-record.ts'
 import type { KnownHost } from './host-findings.ts'
+import { hostOrder } from '../hosts/order.ts'
 
 /** Returns every host that has ever joined, or none if the login may not list them. @throws {VaultError} */
 export async function listHosts(
@@ -35,6 +36,7 @@ export async function listHosts(
 export async function readAirflowHosts(session: Session): Promise<KnownHost[]> {
   return mapBounded(await listHosts(session, 'airflow'), session.client.pace, async ({ host, isRevoked }) => {
     const { content: report, cas } = await readRecord(hostReport(host), session)
-    return { host, report, hasReported: cas > 0, isRevoked }
+    const { content: order } = await readRecord(hostOrder(host), session)
+    return { host, report, order, hasReported: cas > 0, isRevoked }
   })
 }

@@ -15,7 +15,7 @@ import { plenum } from '../../base/findings/command-line.ts'
 /** On a private store, this is usually another branch's state, and `plenum apply` would delete that branch's entries. */
 export async function pendingFindings(
   { session }: CheckContext,
-  addresses: readonly (Address | `env:${string}`)[],
+  addresses: readonly (Address | `${'env' | 'host'}:${string}`)[],
   label: string,
 ): Promise<Finding[]> {
   if (addresses.length === 0) return []

@@ -22,7 +22,7 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
 import { invitationText } from './invitation.ts'
-import { type HostRole, hostLoginText, type HostLookups, type HostVault } from './login-file.ts'
+import { type HostRole, hostLoginText, type HostLookups, type HostVault, type InheritedSecretId } from './login-file.ts'
 import { hostMetadata, hostPolicy, hostRoleSettings, INVITED } from './policy.ts'
 import { readIssuable } from './session.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -116,14 +116,9 @@ export async function createInvitation(session: InvitingSession, order: Invitati
   const vault = await checkOrder(session, order)
   const identity = { hub: hub.name, environment, purpose, host }
   const metadata = hostMetadata(identity)
-  const inherited = (await listHubSecretIds(session)).secretIds
-    .filter((one) => one.issuer === metadata['issuer'] && one.metadata[SERIAL] === metadata[SERIAL])
-    .map(({ name: role, accessor }) => ({ role, accessor }))
   const name = hostRoleName(hub, order)
   const { mount } = hub.vault
-  await changePolicies(session, (edit) =>
-    edit(name, () => hostPolicy({ ...identity, mount, roles, lookups, inherited })),
-  )
+  const inherited = await writeHostPolicy(session, { purpose, host, roles, lookups }, 'create')
   await writeRole(client, AUTH_MOUNT, name, { ...hostRoleSettings(name, lifetimeMs) }, signal)
   const roleId = await readIssuable(session, { name, short: host })
   if (roleId instanceof CommandError) throw roleId
@@ -146,8 +141,26 @@ export async function createInvitation(session: InvitingSession, order: Invitati
   return { token: invitationText({ ...identity, vault, roles, expiresAt, token }), expiresAt }
 }
 
+/** Returns the secret IDs that the host has issued so far. `keep` leaves a revoked host without a policy. @throws {VaultError} */
+export async function writeHostPolicy(
+  session: Omit<InvitingSession, 'endpoint'>,
+  login: HostName & Pick<InvitationOrder, 'roles' | 'lookups'>,
+  ifMissing: 'create' | 'keep',
+): Promise<InheritedSecretId[]> {
+  const { hub } = session
+  const metadata = hostMetadata({ ...login, hub: hub.name })
+  const inherited = (await listHubSecretIds(session)).secretIds
+    .filter((one) => one.issuer === metadata['issuer'] && one.metadata[SERIAL] === metadata[SERIAL])
+    .map(({ name: role, accessor }) => ({ role, accessor }))
+  const text = hostPolicy({ ...login, hub: hub.name, mount: hub.vault.mount, inherited })
+  await changePolicies(session, (edit) =>
+    edit(hostRoleName(hub, login), (stored) => (stored === undefined && ifMissing === 'keep' ? undefined : text)),
+  )
+  return inherited
+}
+
 /** Uses the declared addresses, because VAULT_ADDR may be a tunnel that only this machine has. */
-function vaultOf({ target, endpoint }: InvitingSession, purpose: HostPurpose): HostVault {
+export function vaultOf({ target, endpoint }: InvitingSession, purpose: HostPurpose): HostVault {
   const { caCert, clientCert, tlsServerName } = endpoint.connection
   if (target.kind !== 'remote' || clientCert !== undefined)
     throw usageError(

@@ -86,7 +86,7 @@ export const HOST_IDENTITY: z.ZodType<Pick<HostLogin, 'hub' | 'environment' | 'p
 
 export const HOST_ROLES: z.ZodType<HostRole[]> = z.array(z.object({ name: NAME, short: NAME }))
 
-const LOOKUPS = z.object({
+export const HOST_LOOKUPS: z.ZodType<HostLookups> = z.object({
   folders: z.array(z.object({ kind: z.enum(['connection', 'variable']), folder: z.string() })),
   listed: z.array(z.object({ kind: z.enum(['option', 'env']), id: z.string() })),
   lists: z.array(z.string()).optional(),
@@ -100,7 +100,7 @@ const STORED = z.intersection(
     clusterId: z.string().optional(),
     mount: z.string(),
     roles: HOST_ROLES,
-    lookups: LOOKUPS.optional(),
+    lookups: HOST_LOOKUPS.optional(),
     lifetimeMs: z.number().positive(),
     roleId: z.string(),
     secretId: SECRET,

@@ -14,6 +14,7 @@ import { type RoleSettings, roleSettings } from '../../hub/access/role-settings.
 import { SERIAL } from '../credentials/credentials.ts'
 import { ISSUED_BY } from '../runtime/credential-files.ts'
 import type { HostLogin } from './login-file.ts'
+import { orderPath } from './order.ts'
 
 /** The metadata key of a login's first secret ID, which the invitation contains. */
 export const INVITED = 'invited'
@@ -97,6 +98,9 @@ function reportRules({
   return [
     ...entryRules(mount, folders, [{ api: 'metadata', capabilities: ['read', 'list'], why: 'the IDs to look up' }]),
     ...(lookups.lists ?? []).map((path) => mayRead(`${mount}/data/${path}`, 'the environment variables to look up')),
+    ...(['order', 'files'] as const).map((part) =>
+      mayRead(`${mount}/data/${orderPath({ name: hub }, host, part)}`, 'what the operator has ordered for this host'),
+    ),
     {
       path: { exact: `${mount}/data/${hostReportPath({ name: hub }, host)}` },
       capabilities: ['create', 'read', 'update'],

@@ -30,6 +30,7 @@
  * - `recovers` on a change: the fields that get their last value back instead of a new one
  * - `message` and `hint` on drift whose reason is `removal`
  * - `envVars`, the names whose line in Vault's lists is `added`, `changed` or `removed`
+ * - `hosts`, the joined hosts whose files change, each with the `roles` that it gains
  * - `leftOut`, the projects that were skipped because of a broken reference
  */
 import type { Json } from '../../base/sensitive/index.ts'
@@ -73,6 +74,7 @@ export function planDocument(plan: Plan): Readonly<Record<string, Json>> {
     shadowing: plan.shadowing.map(({ address, variable, where }) => ({ address, variable, where })),
     hidden: [...plan.hidden],
     ...(plan.envVars && { envVars: plan.envVars.map(({ name, change }) => ({ name, change })) }),
+    ...(plan.hosts && { hosts: plan.hosts.map(({ host, roles }) => ({ host, roles: [...roles] })) }),
     ...(plan.leftOut === undefined ? {} : { leftOut: [...plan.leftOut] }),
   }
 }

@@ -412,6 +412,8 @@ export interface Plan {
   readonly lostRevocations?: readonly string[]
   /** The names under `env_vars` that Vault's lists gain, lose or serve differently. An apply publishes them last. */
   readonly envVars?: readonly ListChange[]
+  /** The joined hosts whose files or roles change. `roles` has the short names of those that a host gains. */
+  readonly hosts?: readonly { readonly host: string; readonly roles: readonly string[] }[]
   /** The names that a command has listed in Vault, and that this plenum.yaml lacks. They stay. */
   readonly pendingEnvVars?: readonly string[]
   /** Set if the plan keeps what other branches may need. Not displayed. */

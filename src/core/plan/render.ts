@@ -13,6 +13,7 @@ import {
   changeRow,
   driftRow,
   envVarRow,
+  hostRow,
   pendingEnvVarRow,
   fromUiRow,
   hiddenRow,
@@ -76,6 +77,7 @@ function groupsOf(plan: Plan, now: number, all: boolean): Row[][] {
     // In a group of their own, so that many new names never hide a removal.
     envVars.filter(({ name, change }) => change !== 'removed' && !created.has(name)).map(envVarRow),
     envVars.filter(({ change }) => change === 'removed').map(envVarRow),
+    (plan.hosts ?? []).map(hostRow),
     plan.drifted.map((drift) => driftRow(drift, now, all)),
     plan.blocked.map(blockedRow),
     plan.missing.map((address) => missingRow(address, plan)),
@@ -110,6 +112,7 @@ function summaryText(plan: Plan): string {
     [summary.update, 'to change'],
     [plan.lostRevocations?.length ?? 0, 'to revoke again'],
     [plan.envVars?.length ?? 0, 'to publish under env_vars'],
+    [plan.hosts?.length ?? 0, 'to send to hosts'],
     [summary.mark, 'to mark'],
     [summary.delete, 'to delete'],
     [summary.drifted, 'drifted'],

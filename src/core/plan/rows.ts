@@ -141,6 +141,11 @@ export function envVarRow({ name, change }: ListChange): Row {
   return { kind: 'env', id: name, ...LIST_ROWS[change], note: '', hint: '' }
 }
 
+export function hostRow({ host, roles }: NonNullable<Plan['hosts']>[number]): Row {
+  const text = roles.length === 0 ? "Airflow's files change" : `gets the login of ${roles.join(', ')}`
+  return { kind: 'host', id: host, sign: '~', tone: 'warn', text, note: '', hint: '' }
+}
+
 export function pendingEnvVarRow(name: string): Row {
   const text = 'added with a command and not declared in this plenum.yaml, still served'
   return { kind: 'env', id: name, sign: '?', tone: 'dim', text, note: '', hint: pendingEnvVarHint() }

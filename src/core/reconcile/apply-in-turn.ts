@@ -8,6 +8,8 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { type ExecuteOptions, executePlan } from './execute-plan.ts'
 import { requireCurrentCheckout } from './older-checkout.ts'
 import { countChanges } from '../plan/summary.ts'
+import { publishOrders } from './host-orders.ts'
+import { isComplete } from './publish.ts'
 
 interface Planned extends Pick<ExecuteOptions, 'access' | 'resolved'> {
   readonly hub: OpenHub
@@ -42,6 +44,7 @@ export async function applyInTurn<P extends Planned>(
       if (isIdle && hasMount) await recordEnvironment(session)
       const applied = isIdle ? NOTHING_DONE : await executePlan(hub, plan, { ...session, access, resolved })
       await steps.publish(planned, applied)
+      if (isComplete(plan, applied, session.signal)) await publishOrders({ ...session, ...hub }, plan)
       return { ...planned, applied }
     }
     if (isIdle || !hasMount) return write()

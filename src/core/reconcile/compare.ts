@@ -38,7 +38,6 @@ import { readHolds, withKeptFields } from './hold-back.ts'
 import { checkCheckout, type CheckoutOptions } from './older-checkout.ts'
 import { withoutLeftOut } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
-import { requireWritablePolicies } from './older-policies.ts'
 import { safePolicies, withoutRevoked } from '../credentials/revocation-guards.ts'
 import { handedOver, warnOfSameIds } from './same-id.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
@@ -53,6 +52,7 @@ import { applyOrder, withListChanges } from './list-changes.ts'
 import { requireNoSplitDeclared, unsplitHolders } from '../apply/unsplit.ts'
 import { requireOwnEnvFolders } from './env-folders.ts'
 import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
+import { withHostChanges } from './host-orders.ts'
 
 export interface ComparisonOptions
   extends WaitingOptions,
@@ -184,6 +184,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     if (isConfined(hub.target))
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
     if (hub.target.kind === 'remote') plan = await withoutWaitingAccess(hub, plan, actual, options)
+    if (!partial && project === undefined && isMountReady(plan)) plan = await withHostChanges(plan, { ...hub, client, signal }, options)
     return withCaution(hub, plan)
   })
 }

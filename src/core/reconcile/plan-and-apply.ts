@@ -132,7 +132,7 @@ export async function warnOfNewExpiry(
 
 /** Returns whether the plan has findings that an apply does not fix: drift, or blocked or missing entries. */
 export function hasUnappliedFindings(plan: Plan): boolean {
-  return !isEmptyPlan({ ...plan, changes: [], lostRevocations: [], envVars: [] })
+  return !isEmptyPlan({ ...plan, changes: [], lostRevocations: [], envVars: [], hosts: [] })
 }
 
 /** Returns whether Vault now fully matches plenum.yaml. */

@@ -23,6 +23,8 @@ export interface HostReport {
   readonly listed: readonly string[]
   /** The lists from which Airflow learns its environment variables. Undefined if an earlier release invited the host. */
   readonly lists?: readonly string[] | undefined
+  /** The time of the newest order that the host has taken or refused. */
+  readonly orderedAt?: number | undefined
   /** The connection or variable after which the next run continues. */
   readonly cursor: string
   readonly findings: readonly ReportedFinding[]
@@ -38,6 +40,7 @@ const REPORT = z.object({
   role: z.string(),
   listed: z.array(z.string()),
   lists: z.array(z.string()).optional(),
+  orderedAt: TIME.optional(),
   cursor: z.string(),
   oldInContainers: z.record(z.string(), z.array(z.string())).optional(),
   findings: z.array(

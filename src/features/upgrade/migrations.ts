@@ -10,6 +10,7 @@ import { deleteSyncRole } from './sync-role.ts'
 import { upgradeVault } from './vault.ts'
 import { splitDeclarations } from './env-vars/declarations.ts'
 import { splitEntries } from './env-vars/entries.ts'
+import { upgradeHosts } from './hosts.ts'
 
 export const MIGRATIONS: readonly Migration[] = [
   deleteRemovedKeys,
@@ -22,4 +23,5 @@ export const MIGRATIONS: readonly Migration[] = [
   splitEntries,
   upgradeVault,
   splitDeclarations,
+  upgradeHosts,
 ]

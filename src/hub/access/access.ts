@@ -53,12 +53,13 @@ import {
 import { branchHeading, branchRules, pipelineRole, pipelinesOf } from './pipeline-roles.ts'
 import { admissionSettings, apiServerLogin } from './platform-login.ts'
 import { policyText, type PolicyRule } from './policy-text.ts'
-import { roleSettings, SETTING_NAMES, tokenSettings } from './role-settings.ts'
+import { roleSettings, tokenSettings } from './role-settings.ts'
 import type { RolePurpose, HubRole, VaultRole } from './role.ts'
 import { MACHINE_LOGIN_RULES } from '../local-vault.ts'
 import { writerRules } from './writer-policy.ts'
 import { isVaultRole } from './external-login.ts'
 import { envVarRules } from './env-var-rules.ts'
+import { hostRecordRules } from './host-roles.ts'
 
 export interface HubAccess {
   readonly authMount: 'approle'
@@ -356,5 +357,5 @@ function layoutRules(hub: Hub): PolicyRule[] {
 }
 
 function rulesOfCi(hub: Hub, mounts: readonly string[]): PolicyRule[] {
-  return [...ciRules(hub), ...platformRoleRules(hub, mounts, 'read'), ...ciCatalogRules(hub), ...revokedRules(hub)]
+  return [...ciRules(hub), ...platformRoleRules(hub, mounts, 'read'), ...ciCatalogRules(hub), ...hostRecordRules(hub), ...revokedRules(hub)]
 }

@@ -60,11 +60,12 @@ type Invited = { readonly environment: string; readonly roles?: readonly { reado
 /** Returns the command that gives a host a new login. */
 export function inviteCommand({ purpose, host, environment, roles }: HostName & Invited): string {
   const command = {
-    airflow: 'credentials invite',
+    airflow: `credentials invite${roles?.[0]?.short.startsWith('team-') ? ` ${roles[0].short}` : ''}`,
     maintenance: 'monitor invite',
     ci: `credentials invite ${roles?.[0]?.short ?? 'ci'}`,
   }[purpose]
-  return `${commandLine(command, environment)} --host ${host}`
+  const projects = (roles ?? []).flatMap(({ short }) => (short.startsWith('project-') ? ` --${short.replace('-', ' ')}` : []))
+  return `${commandLine(command, environment)} --host ${host}${projects.join('')}`
 }
 
 export const hostRecordsFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/hosts`
@@ -78,11 +79,15 @@ export function hostReportPath(hub: Pick<Hub, 'name'>, host: string): string {
   return `${hostRecordPath(hub, { purpose: 'airflow', host })}/report`
 }
 
-export function hostExpiryRules(hub: Hub): PolicyRule[] {
+export function hostRecordRules(hub: Hub): PolicyRule[] {
   const why = "when hosts' logins expire, and what hosts report"
   return [
-    { path: { startingWith: `${ROLES}/${namePrefix(hub)}host.` }, capabilities: ['list'], why },
     { path: { below: `${hub.vault.mount}/data/${hostRecordsFolder(hub)}` }, capabilities: ['read'], why },
     { path: { below: `${hub.vault.mount}/metadata/${hostRecordsFolder(hub)}` }, capabilities: ['list'], why },
   ]
+}
+
+export function hostExpiryRules(hub: Hub): PolicyRule[] {
+  const why = "when hosts' logins expire, and what hosts report"
+  return [{ path: { startingWith: `${ROLES}/${namePrefix(hub)}host.` }, capabilities: ['list'], why }, ...hostRecordRules(hub)]
 }

@@ -62,6 +62,7 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
 }
 
 export async function renew(options: RenewFlags, screen: Screen, roles: readonly string[]): Promise<number> {
+  if (options.watch === true && options.hostLogin === undefined) throw usageError('--watch needs --host-login')
   if (options.hostLogin !== undefined)
     return (await import('./host-timer.ts')).renewOnHost(options.hostLogin, options, screen, roles)
   if (options.schedule !== undefined)

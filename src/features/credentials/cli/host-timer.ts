@@ -11,10 +11,12 @@ import type { RenewFlags } from './options.ts'
 import { purposeOfRole } from '../../../hub/access/host-roles.ts'
 import { withSelection } from '../../../base/system/selection.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
+import { findNewOrder, takeFiles, takeRoles } from '../host/follow.ts'
+import { markRun, watchHost } from '../host/watch.ts'
 
 export async function renewOnHost(
   loginFile: string,
-  { due, olderThan, dryRun, schedule }: RenewFlags,
+  { due, olderThan, dryRun, schedule, watch }: RenewFlags,
   screen: Screen,
   roles: readonly string[],
 ): Promise<number> {
@@ -23,6 +25,8 @@ export async function renewOnHost(
       '--host-login cannot be combined with a role, --due, --older-than, --dry-run or --schedule',
       'to replace the secret IDs of a host now, invite it again',
     )
+  if (watch === true) return interruptible((signal) => watchHost(resolve(loginFile), signal)).then(() => 0)
+  markRun(resolve(loginFile))
   // The renewal must not depend on this check.
   const unconnected = await findUnconnected(resolve(loginFile)).catch((error: unknown) => {
     screen.warn(`could not check Airflow's services: ${describeFailure(error).problems[0]?.message}`)
@@ -43,7 +47,14 @@ async function renewAndReport(
   how: { readonly signal: AbortSignal; readonly unconnected: readonly string[] | undefined },
   screen: Screen,
 ): Promise<number> {
+  // The renewal and the report must not depend on the order.
+  const failures: unknown[] = []
+  const later = (error: unknown): undefined => void failures.push(error)
+  const order = await findNewOrder(loginFile, how.signal).catch(later)
+  if (order !== undefined) await takeRoles(loginFile, order, how.signal).catch(later)
   const renewed = await renewAirflowHost(loginFile, how)
+  if (order !== undefined && failures.length === 0 && (await takeFiles(loginFile, order, how.signal).catch(later)))
+    screen.say("took Airflow's new files: restart Airflow to use them")
   const { expiresAt, issued, denied } = renewed
   for (const role of issued) screen.say(`issued a new secret ID for role ${role}`)
   for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
@@ -70,5 +81,6 @@ async function renewAndReport(
     expiresAt: isoOrNull(expiresAt),
     denied: denied.map(({ role }) => role),
   })
+  if (failures.length > 0) throw failures[0]
   return denied.length + problems.length === 0 ? 0 : 1
 }

@@ -1,4 +1,4 @@
-/** `plenum credentials invite` and `join`. */
+/** `plenum credentials invite`, `assign` and `join`. */
 import { resolve } from 'node:path'
 import { shellQuote } from '../../../airflow/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
@@ -12,13 +12,14 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { earlierJoin } from '../host/earlier-join.ts'
 import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
 import { type Joined, joinHost, type JoinOptions, planJoin } from '../host/join.ts'
-import type { InviteFlags, JoinFlags } from './options.ts'
+import { type InviteFlags, type JoinFlags, type AssignFlags } from './options.ts'
 import { type ComposePlan, joinCompose, planComposeJoin } from '../host/join-compose.ts'
 import { joinRunner, planRunnerJoin } from '../host/join-runner.ts'
 import { purposeOfRole } from '../../../hub/access/host-roles.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 import { withSelection } from '../../../base/system/selection.ts'
 import type { Invitation } from '../../../core/hosts/invitation.ts'
+import { assignProject } from '../host/assign.ts'
 
 export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
   const { host, lifetime: lifetimeMs } = options
@@ -35,6 +36,20 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
   if (screen.io.stdout.isTTY === true)
     screen.say(`run \`plenum credentials join${flag}\` on that host as root, and paste it`)
   screen.document({ host, role, invitation: token.reveal(), expiresAt: isoOrNull(expiresAt) })
+  return 0
+}
+
+export async function assign(options: AssignFlags, screen: Screen, project: string): Promise<number> {
+  const { host, dryRun: isDryRun = false } = options
+  const hub = openHub(options, screen, 'unchecked')
+  const isNew = await interruptible((signal) => assignProject(hub, { host, project, isDryRun, observer: screen, signal }))
+  if (isDryRun) return concludeDryRun(screen, isNew ? [`let ${host} obtain the login of project ${project}`] : [])
+  screen.say(
+    isNew
+      ? `within a minute, ${host} has the env files of project ${project}: then run \`docker compose up -d\` there`
+      : `${host} already has project ${project}`,
+  )
+  screen.document({ host, project, isNew })
   return 0
 }
 

@@ -15,6 +15,7 @@ export const RENEW_OPTIONS = {
     parse: parseDuration,
   },
   '--host-login <file>': 'renew with the login that `join` stored, as its timer does',
+  '--watch': 'with --host-login, only start the renewal if there are new files or Airflow has restarted',
   ...AUDIT_LOG,
   ...DRY_RUN,
   ...scheduleOptions(),
@@ -33,7 +34,7 @@ export type RetireFlags = Flags<typeof RETIRE_OPTIONS>
 
 export const INVITE_OPTIONS = {
   '--host <name>': "the host's name, as `plenum credentials` and `plenum revoke` will show it (required)",
-  '--project <name>': { help: "also give the host the secrets of this project's compose services", repeat: true },
+  '--project <name>': { help: "also give the host the secrets of this project's compose services (default: the projects that it has)", repeat: true },
   '--lifetime <duration>': {
     help: "how long the host's login lasts without renewal, and how often Airflow's secret ID is replaced (default: 90d)",
     parse: parseDuration,
@@ -41,6 +42,12 @@ export const INVITE_OPTIONS = {
   ...DRY_RUN,
 } as const
 export type InviteFlags = Flags<typeof INVITE_OPTIONS>
+
+export const ASSIGN_OPTIONS = {
+  '--host <name>': { help: 'the name with which the host was invited', required: true },
+  ...DRY_RUN,
+} as const
+export type AssignFlags = Flags<typeof ASSIGN_OPTIONS>
 
 export const JOIN_OPTIONS = {
   '--compose <folder>': {

@@ -1,6 +1,6 @@
 /** Defines `plenum credentials`. */
 import { defineCommand } from '../../../terminal/command.ts'
-import { INVITE_OPTIONS, JOIN_OPTIONS, LIST_OPTIONS, RENEW_OPTIONS, RETIRE_OPTIONS } from './options.ts'
+import { ASSIGN_OPTIONS, INVITE_OPTIONS, JOIN_OPTIONS, LIST_OPTIONS, RENEW_OPTIONS, RETIRE_OPTIONS } from './options.ts'
 
 const commands = () => import('./credentials.ts')
 
@@ -41,6 +41,16 @@ export const CREDENTIALS_COMMAND = defineCommand({
         'plenum credentials join --compose .',
       ],
       run: async (options, screen) => (await import('./hosts.ts')).join(options, screen),
+    }),
+    defineCommand({
+      name: 'assign',
+      summary: "Give a joined host the secrets of a project's compose services",
+      description:
+        "Lets the host obtain the project's login. Within a minute, its timer writes the env files of that project's services. Nobody has to log in to the host.",
+      arguments: { '<project>': 'a project whose variables go to a compose service' },
+      options: ASSIGN_OPTIONS,
+      examples: ['plenum credentials assign trading -e prod --host airflow.example.com'],
+      run: async (options, screen, { project }) => (await import('./hosts.ts')).assign(options, screen, project),
     }),
     defineCommand({
       name: 'renew',

@@ -1,8 +1,5 @@
-/**
- * The files that Airflow reads on a host. They are computed where plenum.yaml is, without credentials, and the host
- * fills in its own.
- */
-import { chmodSync, chownSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+/** The files that Airflow reads on this host, and the record from which the timer writes them again. */
+import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import type { ProviderGeneration } from '../../../airflow/index.ts'
@@ -11,26 +8,16 @@ import { parseRecord } from '../../../base/json/record.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { writeAtomically } from '../../../base/system/atomic-write.ts'
 import { flush } from '../../../base/system/flush.ts'
-import { MAX_FILE_SIZE, readStoredFile, readStoredRecord } from '../../../base/text/index.ts'
+import { MAX_RECORD_SIZE, readStoredFile, readStoredRecord } from '../../../base/text/index.ts'
 import type { ProbedId } from '../../../core/probe/answer.ts'
 import type { Credentials } from '../../../core/runtime/credential-files.ts'
 import type { ValueLocation } from '../../../core/switch-over/vault-values.ts'
-import type { ListedEnv } from '../../../core/env-files/container-env.ts'
-
-export interface FileTemplate {
-  /** Relative to Airflow's folder. */
-  readonly name: string
-  /** Null if nothing may exist under this name. */
-  readonly text: string | null
-  /** If set, `text` is a JSON object that gets this role's `role_id` and `secret_id`. */
-  readonly role?: string | undefined
-}
+import { ENVS, FILES, type FileTemplate, HOST_FILES, type HostEnv, type HostFiles } from '../../../core/hosts/order.ts'
 
 /** The details of an invitation. They contain no value of an entry, and no digest of one. */
-export interface AirflowDetails {
-  readonly files: readonly FileTemplate[]
-  /** The folder of an API server that has its own user. Only it may have the writing login. */
-  readonly serverFiles: readonly FileTemplate[]
+export interface AirflowDetails extends HostFiles {
+  /** The time of the order that has these files. */
+  readonly orderedAt: number
   readonly lookups: readonly ProbedId[]
   /** These may be missing without anything being wrong with the host. */
   readonly external: readonly ProbedId[]
@@ -38,28 +25,30 @@ export interface AirflowDetails {
   readonly values: { readonly locations: readonly ValueLocation[]; readonly generation: ProviderGeneration }
   /** Whether the environment's Airflow already reads Vault on some host. */
   readonly isServed: boolean
-  /** Only for a hub with `airflow.compose`. */
-  readonly compose?: ComposeDetails | undefined
 }
 
-export interface HostEnv extends ListedEnv {
-  /** The short name of the project's role. */
-  readonly role: string
-  /** The path of the project's list in Vault, which replaces `variables`. */
-  readonly list?: string | undefined
+/** A systemd service of Airflow, or Airflow's user if there is none. */
+export interface Starter {
+  /** Its own PYTHONPATH. */
+  readonly pythonPath?: string | undefined
+  /** Whether it runs as the API server's own user. */
+  readonly isServer: boolean
 }
 
-export interface ComposeDetails {
-  /** The folder that Airflow's containers mount. */
-  readonly files: readonly FileTemplate[]
-  /** The folder that only the API server mounts. Empty unless the host gets the writing role. */
-  readonly writerFiles: readonly FileTemplate[]
-  /** Includes those of the projects that are not invited. */
-  readonly envs: readonly HostEnv[]
+/** Times are in Unix ms. */
+export interface Followed {
+  /** The time of the order that the files are from, by Vault's clock. */
+  readonly at: number
+  /** When the timer last changed a file that Airflow reads at its start, by this machine's clock. */
+  readonly changedAt?: number | undefined
+  /** A later order that the host did not take, and why. */
+  readonly refused?: { readonly at: number; readonly why: string } | undefined
+  readonly starters: readonly Starter[]
 }
 
-/** What renewal needs to rewrite the files that have credentials. */
 export interface Delivery {
+  /** Undefined on a CI runner, and on a host that an earlier release invited. */
+  readonly followed?: Followed | undefined
   readonly folder: string
   /** Airflow's user, or the one who runs Compose. */
   readonly uid: number
@@ -72,45 +61,25 @@ export interface Delivery {
   readonly server?: Pick<Delivery, 'folder' | 'files' | 'uid'> | undefined
 }
 
-const FILES = z.array(
-  z.object({
-    name: z.string().regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/),
-    text: z.string().nullable(),
-    role: z.string().optional(),
-  }),
-)
-const NAME = z.string().regex(/^\w[\w.@-]*$/)
-const VARIABLE = z.object({
-  name: NAME,
-  path: z.string(),
-  keys: z.array(z.string()),
-  isFile: z.boolean(),
-  isSecret: z.boolean(),
-})
-const ENVS = z.array(
-  z.object({
-    project: NAME,
-    role: NAME,
-    service: NAME,
-    file: NAME,
-    variables: z.array(VARIABLE),
-    list: z.string().optional(),
-  }),
-)
 const ID = z.object({ kind: z.enum(['connection', 'variable', 'option', 'env']), id: z.string() })
 const IDS = z.array(ID)
 const LOCATION = ID.extend({ path: z.string(), keys: z.array(z.string()).optional(), isFile: z.boolean().optional() })
-const DETAILS = z.object({
-  files: FILES,
-  serverFiles: FILES,
+const DETAILS = z.intersection(HOST_FILES, z.object({
+  orderedAt: z.number(),
   lookups: IDS,
   external: IDS,
   isServed: z.boolean(),
   values: z.object({ locations: z.array(LOCATION), generation: z.enum(['constructor', 'json']) }),
-  compose: z.object({ files: FILES, writerFiles: FILES, envs: ENVS }).optional(),
+}))
+const FOLLOWED = z.object({
+  at: z.number(),
+  changedAt: z.number().optional(),
+  refused: z.object({ at: z.number(), why: z.string() }).optional(),
+  starters: z.array(z.object({ pythonPath: z.string().optional(), isServer: z.boolean() })),
 })
 const DELIVERY = z.object({
-  version: z.literal([1, 2, 3]),
+  version: z.literal([1, 2, 3, 4]),
+  followed: FOLLOWED.optional(),
   folder: z.string().startsWith('/'),
   uid: z.int(),
   files: FILES,
@@ -133,16 +102,14 @@ export function parseDetails(details: unknown): AirflowDetails {
 
 export const deliveryFile = (loginFile: string): string => join(dirname(loginFile), 'delivery.json')
 
-export function deliveryText({ files, ...rest }: Delivery): string {
-  const changing = files.filter(({ text, role }) => text === null || role !== undefined)
-  const version = rest.server === undefined ? (rest.compose === undefined ? 1 : 2) : 3
-  return `${JSON.stringify({ version, ...rest, files: changing }, undefined, 2)}\n`
+export function deliveryText(delivery: Delivery): string {
+  return `${JSON.stringify({ ...delivery, version: 4 }, undefined, 2)}\n`
 }
 
 /** @throws {CommandError}, or a system error */
 export function readDelivery(loginFile: string): Delivery {
   const file = deliveryFile(loginFile)
-  const { data } = DELIVERY.safeParse(parseRecord(readStoredFile(file).toString()))
+  const { data } = DELIVERY.safeParse(parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()))
   if (data !== undefined) return data
   throw new CommandError('host-login', `${file} is damaged or was written by a newer version of Plenum`, {
     hint: 'upgrade Plenum, or invite this host again',
@@ -151,7 +118,7 @@ export function readDelivery(loginFile: string): Delivery {
 
 /** Returns undefined for a missing or damaged file, which `join` replaces. */
 export function settingsSince(loginFile: string): number | undefined {
-  return DELIVERY.safeParse(readStoredRecord(deliveryFile(loginFile), MAX_FILE_SIZE)).data?.launch?.since
+  return DELIVERY.safeParse(readStoredRecord(deliveryFile(loginFile), MAX_RECORD_SIZE)).data?.launch?.since
 }
 
 export function withCredentials(template: string, { roleId, secretId }: Credentials): Sensitive<string> {
@@ -160,20 +127,43 @@ export function withCredentials(template: string, { roleId, secretId }: Credenti
   )
 }
 
-/** A role without credentials keeps its file. */
-export function deliver(
-  { folder, uid, files, compose, writer, server }: Delivery,
-  heldBy: (role: string) => Credentials | undefined,
-): void {
-  const [owner, mode] = compose === undefined ? [uid, SECRET_MODE] : [0, 0o644]
-  for (const { name, text, role = '' } of files) {
-    const path = join(folder, name)
+export interface PlacedFile extends Omit<FileTemplate, 'name'> {
+  readonly path: string
+  readonly uid: number
+  readonly mode: number
+}
+
+/** Containers may run as any user, so under Compose only the parent folder keeps others out. Pure. */
+export function placedFiles({ folder, uid, files, compose, writer, server }: Delivery): PlacedFile[] {
+  const own = files.map(({ name, text, role }) => {
+    const isPrivate = role !== undefined && compose === undefined
+    return { path: join(folder, name), text, role, uid: isPrivate ? uid : 0, mode: isPrivate ? SECRET_MODE : 0o644 }
+  })
+  return [...own, ...(writer ? placedFiles({ ...writer, uid, compose }) : []), ...(server ? placedFiles(server) : [])]
+}
+
+/** A role without credentials keeps its file. Deletes the files that only `earlier` has. */
+export function deliver(delivery: Delivery, heldBy: (role: string) => Credentials | undefined, earlier?: Delivery): void {
+  const files = placedFiles(delivery)
+  for (const { path, text, role, uid, mode } of files) {
+    const credentials = role === undefined ? undefined : heldBy(role)
     if (text === null) rmSync(path, { recursive: true, force: true })
-    const credentials = text === null ? undefined : heldBy(role)
-    if (text !== null && credentials !== undefined) writeFor(owner, path, withCredentials(text, credentials), mode)
+    else if (role === undefined || credentials !== undefined) {
+      makeOpenFolder(dirname(path))
+      writeFor(uid, path, credentials ? withCredentials(text, credentials) : sensitive(text), mode)
+    }
   }
-  if (writer !== undefined) deliver({ ...writer, uid, compose }, heldBy)
-  if (server !== undefined) deliver(server, heldBy)
+  const kept = new Set(files.map(({ path }) => path))
+  for (const { path, text } of earlier ? placedFiles(earlier) : [])
+    if (text !== null && !kept.has(path)) rmSync(path, { force: true })
+}
+
+/** The timer's umask would close the folder to Airflow. */
+function makeOpenFolder(path: string): void {
+  if (existsSync(path)) return
+  makeOpenFolder(dirname(path))
+  mkdirSync(path)
+  chmodSync(path, 0o755)
 }
 
 /** Returns whether the file changed. */
@@ -191,6 +181,3 @@ export function writeFor(uid: number, path: string, text: Sensitive<string>, mod
   flush(dirname(path), 'folder')
   return true
 }
-
-/** Stands for a secret ID while the templates are computed. */
-export const PLACEHOLDER: Credentials = { roleId: 'ROLE_ID', secretId: sensitive('SECRET_ID') }

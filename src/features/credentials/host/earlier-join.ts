@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import type { Invitation } from '../../../core/hosts/invitation.ts'
 import { readServed } from '../../../core/runtime/served.ts'
 import { readDelivery } from './delivery.ts'
-import { layoutOf } from './layout.ts'
+import { layoutOf } from '../../../core/hosts/layout.ts'
 
 interface JoinChoices {
   readonly compose?: string | undefined

@@ -5,17 +5,19 @@ import { describeFailure } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { type Invitation, redeemInvitation } from '../../../core/hosts/invitation.ts'
 import { type HostLogin, hostLoginText } from '../../../core/hosts/login-file.ts'
-import { withLoginLock } from '../../../core/hosts/renew.ts'
+import { withLoginLock, renewalPeriodMs } from '../../../core/hosts/renew.ts'
 import { issueRoleCredentials, withdrawRoleCredentials } from '../../../core/hosts/session.ts'
 import { credentialFiles, type Credentials } from '../../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { runSystem, trySystem } from '../../../core/systemd/host.ts'
 import { type Installation, type SystemFile, unitFile } from '../../../core/systemd/installation.ts'
 import type { HostCheck } from './check.ts'
-import { type AirflowDetails, type Delivery, deliveryFile, deliveryText, parseDetails } from './delivery.ts'
-import { type HostLayout, layoutOf, renewalService, renewalTimer } from './layout.ts'
+import { type AirflowDetails, type Delivery, deliveryFile, deliveryText, parseDetails, placedFiles, withCredentials } from './delivery.ts'
 import { purposeOfRole } from '../../../hub/access/host-roles.ts'
 import { roleFolder } from './renew.ts'
+import { type HostLayout, layoutOf } from '../../../core/hosts/layout.ts'
+import { hostService, hostTimer, watchUnit } from './units.ts'
+import type { Account } from './account.ts'
 
 export interface Redeemed {
   readonly login: HostLogin
@@ -23,6 +25,8 @@ export interface Redeemed {
   /** By short role name. */
   readonly issued: ReadonlyMap<string, Credentials>
 }
+
+const WATCH_MS = 60_000
 
 interface Checked {
   readonly checks: readonly HostCheck[]
@@ -34,13 +38,15 @@ export async function joinWith<T extends Checked>(
   options: OperationOptions,
   work: (redeemed: Redeemed) => Promise<T>,
 ): Promise<T & { readonly timer: string }> {
-  const { loginFile, unit } = layoutOf(invitation)
+  const layout = layoutOf(invitation)
+  const { loginFile, unit } = layout
   const run = () => withRedeemed(invitation, options, work)
   const timer = `${unit}.timer`
   const joined = { ...(await (existsSync(loginFile) ? withLoginLock(loginFile, options.signal, run) : run())), timer }
   // Not before: the first renewal ends the host's earlier login, which an undone installation would still need.
-  await runSystem('systemctl', 'enable', timer)
-  await runSystem('systemctl', 'restart', timer)
+  const timers = [timer, ...(invitation.purpose === 'ci' ? [] : [`${watchUnit(layout)}.timer`])]
+  await runSystem('systemctl', 'enable', ...timers)
+  await runSystem('systemctl', 'restart', ...timers)
   if ((await trySystem('systemctl', 'start', `${unit}.service`)).failure === undefined) return joined
   const hint = `see \`journalctl -u ${unit}\`. The timer tries again; if the login expires first, invite the host again`
   const failed: HostCheck = { name: timer, state: 'problem', message: 'the first renewal failed', hint }
@@ -80,13 +86,22 @@ export function hostFile(path: string, mode: number, text: string): SystemFile {
   return { path, mode, text: sensitive(text) }
 }
 
-/** Adds the logins and the timer to `open`, the files whose folders anybody may enter. */
+/** Returns the delivery's files, the logins and the timers. Anybody may enter the folders of `more`. */
 export function withLogins(
   layout: HostLayout,
   { login, issued }: Redeemed,
   delivery: Delivery,
-  open: readonly SystemFile[],
+  accounts: readonly Account[],
+  more: readonly SystemFile[] = [],
 ): Installation {
+  const delivered = placedFiles(delivery).flatMap(({ path, text, role, uid, mode }): SystemFile | [] => {
+    const credentials = role === undefined ? undefined : issued.get(role)
+    if (text === null || (role !== undefined && credentials === undefined)) return []
+    const owner = accounts.find((one) => one.uid === uid)?.name
+    return { path, mode, owner, text: credentials ? withCredentials(text, credentials) : sensitive(text) }
+  })
+  const open = [...delivered, ...more]
+  const periodMs = renewalPeriodMs(login.lifetimeMs)
   const { airflowFolder, stateFolder, loginFile, unit } = layout
   const secret = [...issued].flatMap(([short, { roleId, secretId }]) => {
     const files = credentialFiles(roleFolder(loginFile, short))
@@ -95,14 +110,20 @@ export function withLogins(
   const foldersOf = (first: string, files: readonly SystemFile[], mode: number) =>
     [...new Set([first, ...files.map(({ path }) => dirname(path))])].map((path) => ({ path, mode }))
   return {
-    folders: [...foldersOf(stateFolder, secret, 0o700), ...foldersOf(airflowFolder, open, 0o755)],
+    folders: [...foldersOf(stateFolder, secret, 0o700), ...foldersOf(airflowFolder, open, 0o755), ...(delivery.writer ? [{ path: delivery.writer.folder, mode: 0o755 }] : [])],
     files: [
       ...secret,
       hostFile(deliveryFile(loginFile), 0o600, deliveryText(delivery)),
       { path: loginFile, mode: 0o600, text: hostLoginText(login) },
       ...open,
-      unitFile(`${unit}.service`, renewalService(layout)),
-      unitFile(`${unit}.timer`, renewalTimer(login.lifetimeMs)),
+      unitFile(`${unit}.service`, hostService(layout, 'renew')),
+      unitFile(`${unit}.timer`, hostTimer('renew', periodMs)),
+      ...(delivery.followed === undefined
+        ? []
+        : [
+            unitFile(`${watchUnit(layout)}.service`, hostService(layout, 'watch')),
+            unitFile(`${watchUnit(layout)}.timer`, hostTimer('watch', Math.min(periodMs, WATCH_MS))),
+          ]),
     ],
     units: [],
   }

@@ -1,41 +1,32 @@
 /** `plenum credentials invite`: creates the invitation with which a host sets up Airflow's or a pipeline's access to Vault. */
-import { relative } from 'node:path'
 import { providerOf } from '../../../airflow/index.ts'
-import { readsKwargsCommand, secretsSettings } from '../../../airflow/settings.ts'
+import { readsKwargsCommand } from '../../../airflow/settings.ts'
 import { usageError, CommandError } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { type AirflowEndpoint, servesPage, settingsOptions } from '../../../core/credentials/airflow-files.ts'
-import { endpointForClients } from '../../../core/credentials/read-role-folder.ts'
-import { filesOfRole, type RoleFolder, serverFiles as filesOfServer } from '../../../core/credentials/role-folder.ts'
 import { inSession, type Session } from '../../../core/entries/find.ts'
 import {
   type CreatedInvitation,
   createInvitation,
   DEFAULT_LIFETIME_MS,
   previewInvitation,
+  vaultOf,
   requireInvitable,
 } from '../../../core/hosts/invite.ts'
-import type { HostLookups } from '../../../core/hosts/login-file.ts'
-import { pluginSettings } from '../../../core/credentials/plugin-files.ts'
-import { credentialFiles, MOUNTED } from '../../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../../core/runtime/open-hub.ts'
-import { declaredLocations, lookupFolders } from '../../../core/switch-over/vault-values.ts'
+import { declaredLocations } from '../../../core/switch-over/vault-values.ts'
 import { lookupsOf } from '../../../core/verify/lookup.ts'
-import { accessOf, centralReader, type HubRole, readersOf, roleOf, shortRoleName } from '../../../hub/index.ts'
-import { type AirflowDetails, type ComposeDetails, type FileTemplate, PLACEHOLDER } from './delivery.ts'
-import { layoutOf } from './layout.ts'
-import { isInside } from '../../../base/system/programs.ts'
-import type { ClientFile } from '../../../core/credentials/client-file.ts'
-import { listedEnvs } from '../../../core/env-files/container-env.ts'
+import { accessOf, centralReader, type HubRole, readersOf, shortRoleName, vaultNameOf } from '../../../hub/index.ts'
+import type { AirflowDetails } from './delivery.ts'
 import { containerEnvsOf, envVarsOf } from '../../../hub/env-vars.ts'
-import { hostRecordsFolder } from '../../../hub/access/host-roles.ts'
-import { listSecrets } from '../../../vault/index.ts'
 import { pipelinesIn } from '../../../hub/access/readers.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
-import { envVarSource } from '../../../core/credentials/env-vars-files.ts'
 import { canReadLists } from '../../../core/apply/env-var-lists.ts'
-import { envVarListPath } from '../../../hub/access/env-var-rules.ts'
+import { rolesOnHost } from '../../../core/hosts/files.ts'
+import { hostOrder } from '../../../core/hosts/order.ts'
+import { newOrder, writeOrder } from '../../../core/reconcile/host-orders.ts'
+import { readRecord } from '../../../core/records/vault-record.ts'
+import { readAirflowHosts } from '../../../core/health/host-reports.ts'
 
 /** A runner has no Airflow, so it gets no files and repeats no lookups. */
 const RUNNER_DETAILS = {
@@ -44,6 +35,7 @@ const RUNNER_DETAILS = {
   lookups: [],
   external: [],
   isServed: false,
+  orderedAt: 0,
   values: { locations: [], generation: 'json' },
 } as const satisfies AirflowDetails
 
@@ -61,65 +53,68 @@ export async function inviteAirflowHost(
   hub: OpenHub,
   options: InviteOptions,
 ): Promise<CreatedInvitation & { readonly role: string }> {
-  const { order, ...roles } = orderOf(hub, options)
-  if (order.purpose === 'ci')
-    return inSession(hub, options, 'change', async (session) => ({
-      ...(await createInvitation(session, { ...order, details: sensitive(RUNNER_DETAILS) })),
-      role: shortRoleName(roles.reader),
-    }))
-  const all = lookupsOf(hub.hub, roles.reader)
-  const lookups = all.flatMap((one) => (one.external ? [] : { kind: one.kind, id: one.id }))
-  const external = all.flatMap((one) => (one.external ? { kind: one.kind, id: one.id } : []))
+  const check = checked(hub, options)
   return inSession(hub, options, 'change', async (session) => {
-    await requireLists(session, [roles.reader, ...(options.projects ?? []).map((one) => roleOfProject(hub, one))])
-    const endpoint = endpointForClients(hub, session.endpoint)
-    const folder = folderOnHost(hub, roles, endpoint, options)
-    const files = templatesOf(filesOfRole(folder), folder.files.folder)
-    const { serverFolder } = layoutOf({ hub: hub.hub.name, environment: hub.environment })
-    const serverFiles = templatesOf(filesOfServer(serverFolder, folder), serverFolder)
-    const compose = hub.hub.airflow.compose === true ? composeDetails(hub, folder) : undefined
+    const { invitation, airflow } = await orderOf(session, options, check)
+    const role = invitation.roles[0]?.short ?? ''
+    if (airflow === undefined)
+      return { ...(await createInvitation(session, { ...invitation, details: sensitive(RUNNER_DETAILS) })), role }
+    const { roles, next } = airflow
+    await requireLists(session, [roles.reader, ...roles.projects])
+    for (const warning of next.warnings) warn(options.observer, warning)
+    const all = lookupsOf(hub.hub, roles.reader)
     // The host lists connections and variables itself, which keeps the invitation of a large hub small.
     const locations = declaredLocations(hub.hub, roles.reader).filter(({ kind }) => kind === 'env' || kind === 'option')
-    const values = { locations, generation: providerOf(hub.hub.airflow.provider).generation }
-    const records = await listSecrets(session.client, hub.hub.vault.mount, hostRecordsFolder(hub.hub), options.signal)
-    // Only a host that has reported has a folder.
-    const isServed = records.some((record) => /^airflow\..*\/$/.test(record))
-    const details = sensitive(
-      JSON.parse(JSON.stringify({ files, serverFiles, lookups, external, values, isServed, compose })),
-    )
-    return { ...(await createInvitation(session, { ...order, details })), role: shortRoleName(roles.reader) }
+    // Nothing is ordered for a host that cannot be invited.
+    await previewInvitation(session, invitation)
+    const details: AirflowDetails = {
+      ...next.files,
+      orderedAt: await writeOrder(session, next),
+      lookups: all.flatMap(({ kind, id, external }) => (external ? [] : { kind, id })),
+      external: all.flatMap(({ kind, id, external }) => (external ? { kind, id } : [])),
+      values: { locations, generation: providerOf(hub.hub.airflow.provider).generation },
+      isServed: (await readAirflowHosts(session)).some(({ hasReported }) => hasReported),
+    }
+    const created = await createInvitation(session, { ...invitation, details: sensitive(JSON.parse(JSON.stringify(details))) })
+    return { ...created, role }
   })
 }
 
 /** Returns the changes that `inviteAirflowHost` would make. @throws {CommandError | VaultError} */
 export async function previewAirflowInvitation(hub: OpenHub, options: InviteOptions): Promise<string[]> {
-  const { order } = orderOf(hub, options)
-  return inSession(hub, { ...options, isDryRun: true }, 'change', (session) => previewInvitation(session, order))
+  const check = checked(hub, options)
+  return inSession(hub, { ...options, isDryRun: true }, 'change', async (session) =>
+    previewInvitation(session, (await orderOf(session, options, check)).invitation),
+  )
 }
 
-function orderOf(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = DEFAULT_LIFETIME_MS }: InviteOptions) {
+/** Checks what needs no request. `projects` has their names in Vault. */
+function checked(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = DEFAULT_LIFETIME_MS }: InviteOptions) {
   requireInvitable(hub, { host, lifetimeMs })
-  const access = accessOf(hub.hub, hub.target)
-  const pipeline = pipelinesIn(access).find((one) => shortRoleName(one) === name)
+  const pipeline = pipelinesIn(accessOf(hub.hub, hub.target)).find((one) => shortRoleName(one) === name)
   if (pipeline !== undefined && projects.length > 0)
     throw usageError('--project does not apply to a CI runner', "for a team's pipeline, name its role: ci-PROJECT")
-  const reader = pipeline ?? readerCalled(hub, name)
-  const page = servesPage(hub, reader) ? roleOf(access, { kind: 'page' }) : undefined
-  const writer =
-    hub.target.airflowWrites === true && name === undefined ? roleOf(access, { kind: 'writer' }) : undefined
-  const roles = [reader, page ?? [], writer ?? [], [...new Set(projects)].map((one) => roleOfProject(hub, one))]
-    .flat()
-    .map((role) => ({ name: role.name, short: shortRoleName(role) }))
-  const lookups = pipeline ? undefined : lookupsOnHost(hub, reader)
-  return {
-    reader,
-    page,
-    writer,
-    order: { purpose: pipeline ? 'ci' : 'airflow', host, roles, lookups, lifetimeMs } as const,
-  }
+  if (pipeline === undefined) requireReader(hub, name)
+  return { pipeline, lifetimeMs, projects: [...new Set(projects)].map((one) => composeProject(hub, one)) }
 }
 
-async function requireLists(session: Session, roles: readonly HubRole[]): Promise<void> {
+/** A host that is invited again keeps what the options leave open. */
+async function orderOf(session: Session, { host, role }: InviteOptions, { pipeline, lifetimeMs, projects }: ReturnType<typeof checked>) {
+  if (pipeline !== undefined) {
+    const roles = [{ name: pipeline.name, short: shortRoleName(pipeline) }]
+    return { invitation: { purpose: 'ci', host, roles, lifetimeMs } as const }
+  }
+  const earlier = (await readRecord(hostOrder(host), session)).content?.assignment
+  const assignment = { role, projects: projects.length > 0 ? projects : (earlier?.projects ?? []) }
+  const roles = rolesOnHost(session, assignment)
+  if (roles === undefined) throw new RangeError(`the hub has no role ${role}`)
+  const next = newOrder(session, host, assignment, roles, vaultOf(session, 'airflow'))
+  const { roles: obtained, lookups } = next.order
+  return { invitation: { purpose: 'airflow', host, roles: obtained, lookups, lifetimeMs } as const, airflow: { roles, next } }
+}
+
+/** @throws {CommandError | VaultError} */
+export async function requireLists(session: Session, roles: readonly HubRole[]): Promise<void> {
   for (const role of roles)
     if (envVarsOf(session.hub, role.purpose).length > 0 && !(await canReadLists(session, role)))
       throw new CommandError('hub-unpublished', `role ${shortRoleName(role)} cannot read the names under env_vars`, {
@@ -127,25 +122,18 @@ async function requireLists(session: Session, roles: readonly HubRole[]): Promis
       })
 }
 
-function lookupsOnHost({ hub }: OpenHub, reader: HubRole): HostLookups {
-  return {
-    folders: lookupFolders(hub, reader.purpose),
-    listed: lookupsOf(hub, reader).flatMap(({ kind, id }) => (kind === 'option' ? { kind, id } : [])),
-    lists: envVarSource(hub, reader.purpose).lists ?? [],
-  }
-}
-
-function roleOfProject({ hub, target }: OpenHub, project: string): HubRole {
+/** Returns the project's name in Vault. @throws {CommandError} */
+export function composeProject({ hub }: OpenHub, project: string): string {
   requireProject(hub, project)
   if (!containerEnvsOf(hub).some((one) => one.project === project))
     throw usageError(
       `project ${project} gives no variable to a compose service`,
       'name the service with `to` under env_vars, or omit the project',
     )
-  return roleOf(accessOf(hub, target), { kind: 'project', project })
+  return vaultNameOf(hub, project)
 }
 
-function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRole {
+function requireReader({ hub, target }: OpenHub, name: string | undefined): void {
   const readers = readersOf(accessOf(hub, target))
   const short = name ?? shortRoleName({ purpose: centralReader(hub) })
   const role = readers.find((one) => shortRoleName(one) === short)
@@ -169,67 +157,5 @@ function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRo
       `Airflow ${hub.airflow.version} cannot read its credentials from a file, so a host cannot renew them`,
       `upgrade to Airflow 2.6.2 or later, or run ${plenum('airflow config')} and set it up by hand`,
     )
-  return role
 }
 
-function folderOnHost(
-  hub: OpenHub,
-  { reader, page, writer }: Record<'page' | 'writer', HubRole | undefined> & { readonly reader: HubRole },
-  endpoint: AirflowEndpoint,
-  { observer }: OperationOptions,
-): RoleFolder {
-  const files = credentialFiles(layoutOf({ hub: hub.hub.name, environment: hub.environment }).airflowFolder)
-  const loginOf = (role: HubRole) => ({ role: shortRoleName(role), ...PLACEHOLDER })
-  const caCert = endpoint.connection.caCert === undefined ? undefined : files.caFile
-  // This machine's VAULT_SKIP_VERIFY is not passed on.
-  const inherited = { ...settingsOptions(hub, reader, endpoint, files), caCert, skipVerify: false }
-  // systemd does not expand `$PATH`, so a unit's PATH may lack the system's folders.
-  const options = { ...inherited, kwargsCommand: ['/bin/cat'] }
-  for (const warning of secretsSettings(options).warnings) warn(observer, warning)
-  return {
-    role: reader,
-    files,
-    environment: hub.environment,
-    // Only the files for Airflow itself, and none for an agent or a container.
-    target: { kind: 'embedded' },
-    mount: hub.hub.vault.mount,
-    endpoint,
-    login: loginOf(reader),
-    service: undefined,
-    options,
-    envVars: envVarSource(hub.hub, reader.purpose),
-    settingsFiles: [files.settings],
-    plugin: {
-      settings: pluginSettings(hub, page !== undefined),
-      pageLogin: page && loginOf(page),
-      writing: writer && { login: loginOf(writer), folder: MOUNTED.writer },
-    },
-    hasPod: false,
-    services: [],
-  }
-}
-
-function composeDetails(hub: OpenHub, folder: RoleFolder): ComposeDetails {
-  const all = filesOfRole({ ...folder, target: { ...hub.target, containers: true } })
-  const templatesIn = (parent: string): FileTemplate[] =>
-    templatesOf(
-      all.filter(({ path }) => isInside(parent, path)),
-      parent,
-    )
-  return {
-    files: templatesIn(folder.files.mounted),
-    writerFiles: templatesIn(MOUNTED.writer),
-    envs: listedEnvs(hub.hub).map((one) => {
-      const role = roleOfProject(hub, one.project)
-      return { ...one, role: shortRoleName(role), list: envVarListPath(hub.hub, role.purpose) }
-    }),
-  }
-}
-
-function templatesOf(files: readonly ClientFile[], folder: string): FileTemplate[] {
-  return files.map(({ path, text, login }) => ({
-    name: relative(folder, path),
-    text: text?.reveal() ?? null,
-    role: login?.role,
-  }))
-}

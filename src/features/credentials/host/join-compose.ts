@@ -27,14 +27,16 @@ import { writtenAt } from '../../../hub/index.ts'
 import { type Account, asAccount, findAccount } from './account.ts'
 import type { HostCheck } from './check.ts'
 import { requireHostUnchanged } from './compare-host.ts'
-import { type ComposeDetails, readDelivery, SECRET_MODE, withCredentials } from './delivery.ts'
+import { readDelivery, SECRET_MODE } from './delivery.ts'
 import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './install.ts'
 import type { Joined, JoinOptions } from './join.ts'
-import { type HostLayout, layoutOf } from './layout.ts'
 import { readAsProject } from './project-env.ts'
 import { todayInClone } from './today.ts'
 import { requireRunnerApart } from '../../../core/hosts/runner.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { type HostLayout, layoutOf } from '../../../core/hosts/layout.ts'
+import { forCompose } from './arrange.ts'
+import type { ComposeDetails } from '../../../core/hosts/order.ts'
 
 export interface ComposePlan {
   readonly invitation: Invitation
@@ -88,7 +90,7 @@ export async function planComposeJoin(
       `containers cannot reach ${vault.addresses[0]} unless they use the host's network`,
       'set airflow_address in plenum.yaml, and invite the host again',
     )
-  const { mounted, envFolder } = layout
+  const { mounted, envFolder, writer } = layout
   const isFirst = served?.environment !== environment && !existsSync(layout.servedFile)
   const changes = [
     ...(isFirst ? [COMPARISON] : []),
@@ -99,7 +101,6 @@ export async function planComposeJoin(
     ...earlier.map((one) => `take away ${one}`),
     `enable and start ${layout.unit}.timer`,
   ]
-  const writer = roles.some(({ short }) => short === WRITER) ? layout.writer : undefined
   const host = { hub, environment, folder, role: roles[0]?.short ?? '', mounted, envFolder, writer }
   return {
     invitation,
@@ -140,26 +141,17 @@ export function joinCompose(
     const compared = plan.isFirst ? await requireHostUnchanged(redeemed, { clone, today }, options) : undefined
     const { files, checks } = await envFilesOf(plan, redeemed, compose, options)
     files.push(hostFile(layout.servedFile, 0o644, servedText(host)))
-    const writer = host.writer === undefined ? undefined : { folder: host.writer, files: compose.writerFiles }
-    for (const { folder, files: templates } of [{ folder: mounted, files: compose.files }, writer ?? []].flat())
-      for (const { name, text, role = '' } of templates) {
-        const credentials = redeemed.issued.get(role)
-        if (text !== null)
-          files.push(
-            hostFile(join(folder, name), 0o644, credentials ? withCredentials(text, credentials).reveal() : text),
-          )
-      }
-    const envs = compose.envs.filter(({ role }) => redeemed.issued.has(role))
-    const delivery = { folder: mounted, uid: account.uid, files: compose.files, compose: { envFolder, envs }, writer }
-    await install(withLogins(layout, redeemed, delivery, files), async () =>
+    const followed = { at: redeemed.details.orderedAt, starters: [] }
+    const delivery = { ...forCompose(layout, compose), uid: account.uid, followed }
+    await install(withLogins(layout, redeemed, delivery, [], files), async () =>
       asAccount(account, () => writeLinks(host.folder, host.environment, hostLinks(host), host.writer)),
     )
     for (const name of readdirSync(envFolder))
       if (!files.some(({ path }) => path === join(envFolder, name))) rmSync(join(envFolder, name))
     await labelForContainers(mounted, { PATH: SYSTEM_PATH })
     rmSync(layout.serverFolder, { recursive: true, force: true })
-    if (writer === undefined) rmSync(layout.writer, { recursive: true, force: true })
-    else await labelForContainers(writer.folder, { PATH: SYSTEM_PATH })
+    if (!redeemed.issued.has(WRITER)) for (const name of readdirSync(layout.writer)) rmSync(join(layout.writer, name))
+    await labelForContainers(layout.writer, { PATH: SYSTEM_PATH })
     return { checks, compared }
   })
 }
@@ -183,7 +175,7 @@ async function envFilesOf(
       warn(
         observer,
         `service ${name} gets no secrets of project ${project} on this host`,
-        `if it runs here, invite the host with --project ${project}`,
+        `if it runs here, run ${plenum(`credentials assign ${project} --host ${login.host}`)} as the operator`,
       )
     else if (content.problems.length > 0)
       checks.push({

@@ -1,6 +1,5 @@
 /** `plenum credentials join` on a CI runner: gives the jobs' user the credentials of a pipeline's role. */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { checkInvitation, type Invitation } from '../../../core/hosts/invitation.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
@@ -8,10 +7,10 @@ import { requireRunnerApart, RUNNER_FILE } from '../../../core/hosts/runner.ts'
 import { requireSystemdHost } from '../../../core/systemd/host.ts'
 import { install } from '../../../core/systemd/installation.ts'
 import { requireAccount } from './account.ts'
-import { readDelivery, SECRET_MODE, withCredentials } from './delivery.ts'
+import { readDelivery } from './delivery.ts'
 import { describeLogin, joinWith, withLogins } from './install.ts'
 import type { Joined, JoinOptions, JoinPlan } from './join.ts'
-import { layoutOf } from './layout.ts'
+import { layoutOf } from '../../../core/hosts/layout.ts'
 
 type RunnerPlan = Omit<JoinPlan, 'services' | 'server' | 'isFirst'> & { readonly services?: undefined }
 
@@ -49,10 +48,7 @@ export function joinRunner(
   const folder = layout.airflowFolder
   const text = JSON.stringify({ vault: invitation.vault })
   const files = invitation.roles.map(({ short }) => ({ name: RUNNER_FILE, text, role: short }))
-  const place = { path: join(folder, RUNNER_FILE), mode: SECRET_MODE, owner: account.name }
-  return joinWith(invitation, options, (redeemed) => {
-    const forJobs = [...redeemed.issued.values()].map((one) => ({ ...place, text: withCredentials(text, one) }))
-    const installation = withLogins(layout, redeemed, { folder, uid: account.uid, files }, forJobs)
-    return install(installation, () => Promise.resolve({ checks: [] }))
-  })
+  return joinWith(invitation, options, (redeemed) =>
+    install(withLogins(layout, redeemed, { folder, uid: account.uid, files }, [account]), async () => ({ checks: [] })),
+  )
 }

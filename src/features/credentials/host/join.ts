@@ -8,8 +8,7 @@
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { otherBackends } from '../../../airflow/other-backend.ts'
-import { pythonPathLine, pythonPathWith } from '../../../airflow/python-path.ts'
-import { BACKEND_VARIABLE, shellQuote } from '../../../airflow/settings.ts'
+import { BACKEND_VARIABLE } from '../../../airflow/settings.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { checkInvitation, type Invitation } from '../../../core/hosts/invitation.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
@@ -18,20 +17,22 @@ import { type OperationOptions, withStep } from '../../../core/runtime/observer.
 import type { Question } from '../../../core/switch-over/ask-airflow.ts'
 import { COMPARISON } from '../../../core/switch-over/require-same.ts'
 import { requireSystemdHost } from '../../../core/systemd/host.ts'
-import { changeOf, install, type Installation, type SystemFile } from '../../../core/systemd/installation.ts'
+import { changeOf, install, type Installation } from '../../../core/systemd/installation.ts'
 import { backendConfig } from '../../../core/workloads/local-settings.ts'
 import { type Account, requireAccount } from './account.ts'
 import { needsApiUser, requireOnlyApiServer } from './api-server.ts'
 import { checkAirflow, type CheckTarget, type HostCheck, userTarget } from './check.ts'
 import { requireHostUnchanged } from './compare-host.ts'
-import { type AirflowDetails, type FileTemplate, SECRET_MODE, settingsSince, withCredentials } from './delivery.ts'
+import { settingsSince, type Starter } from './delivery.ts'
 import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './install.ts'
-import { dropIn, dropInPath, type HostLayout, layoutOf } from './layout.ts'
 import { isProjectRole } from './project-env.ts'
 import { type AirflowService, environmentOf, otherBackendVariables, pythonOf, servicesOf } from './services.ts'
 import { type ServiceWithEnv, todayInServices } from './today.ts'
 import { MANUAL_SET_UPS, requireRunnerApart } from '../../../core/hosts/runner.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { type HostLayout, layoutOf } from '../../../core/hosts/layout.ts'
+import { folderOf, forServices, settingsOf, starterFile } from './arrange.ts'
+import { dropIn, dropInPath } from './units.ts'
 
 export interface JoinOptions extends OperationOptions {
   /** The user that Airflow runs as, by default `airflow`. With Compose, the one who runs it: the clone's owner. */
@@ -177,7 +178,7 @@ export function joinHost(plan: JoinPlan, options: JoinOptions): Promise<Joined> 
     const compared = plan.isFirst ? await requireHostUnchanged(redeemed, host, options) : undefined
     const checks = await install(installationOf(plan, redeemed, options), () =>
       withStep(observer, 'ask Airflow', async () =>
-        checkAirflow(await targetsOf(plan, details, options), details, options),
+        checkAirflow(await targetsOf(plan, options), details, options),
       ),
     )
     for (const path of [
@@ -212,85 +213,42 @@ async function withStartScript(check: HostCheck, { services, layout }: JoinPlan)
   return { ...check, state: 'problem', message, hint: 'remove that from the script before you restart Airflow' }
 }
 
-function settingsOf({ airflowFolder }: HostLayout, { files }: AirflowDetails): string {
-  return files.find(({ name }) => join(airflowFolder, name) === credentialFiles(airflowFolder).settings)?.text ?? ''
+function isServer({ server }: JoinPlan, service: AirflowService): boolean {
+  return server !== undefined && service.properties.includes(`User=${server.name}`)
 }
 
-/** systemd does not expand variables, so each service gets the settings with its own PYTHONPATH written out. */
-function serviceSettings(layout: HostLayout, details: AirflowDetails, folder: string, own: string | undefined): string {
-  const { airflowFolder } = layout
-  const lines = settingsOf(layout, details)
-    .replaceAll(credentialFiles(airflowFolder).kwargs, credentialFiles(folder).kwargs)
-    .split('\n')
-    .filter((line) => !line.startsWith('#') && line !== pythonPathLine(airflowFolder))
-  return `${lines.join('\n')}PYTHONPATH=${shellQuote(pythonPathWith(airflowFolder, own))}\n`
+/** Without a service, the check still runs through systemd. */
+function startersOf(plan: JoinPlan): Starter[] {
+  const own = plan.services.map(({ service, env }) => ({ pythonPath: env.get('PYTHONPATH'), isServer: isServer(plan, service) }))
+  return own.length === 0 ? [{ isServer: false }] : own
 }
-
-/** Returns the folder with the service's logins. */
-function folderOf({ layout, server }: JoinPlan, service: AirflowService | undefined): string {
-  return server && service?.properties.includes(`User=${server.name}`) ? layout.serverFolder : layout.airflowFolder
-}
-
-/** Returns the file that systemd reads for the service with this index. */
-function serviceSettingsFile(plan: JoinPlan, details: AirflowDetails, index: number): string {
-  const folder = folderOf(plan, plan.services[index]?.service)
-  return hasPython(details) || plan.server ? join(folder, `service-${index}.env`) : credentialFiles(folder).settings
-}
-
-const hasPython = ({ files }: AirflowDetails): boolean => files.some(({ name, text }) => name.endsWith('.py') && text)
 
 function installationOf(plan: JoinPlan, redeemed: Redeemed, { python }: JoinOptions): Installation {
   const { layout, account, server, services } = plan
-  const { airflowFolder, serverFolder } = layout
-  const { details, issued } = redeemed
-  const filesFor = (owner: Account, folder: string, templates: readonly FileTemplate[]): SystemFile[] =>
-    templates.flatMap(({ name, text, role = '' }): SystemFile[] => {
-      const [path, credentials] = [join(folder, name), issued.get(role)]
-      if (text === null) return []
-      if (credentials === undefined) return [hostFile(path, 0o644, text)]
-      return [{ path, mode: SECRET_MODE, owner: owner.name, text: withCredentials(text, credentials) }]
-    })
-  const forAirflow = [
-    ...filesFor(account, airflowFolder, details.files),
-    ...(server === undefined ? [] : filesFor(server, serverFolder, details.serverFiles)),
-  ]
+  const { details } = redeemed
+  const [starters, text] = [startersOf(plan), settingsOf(layout, details)]
   const connecting = services.map(({ service }, index) =>
-    hostFile(
-      dropInPath(service.unit),
-      0o644,
-      dropIn(layout, serviceSettingsFile(plan, details, index), settingsOf(layout, details)),
-    ),
+    hostFile(dropInPath(service.unit), 0o644, dropIn(layout, starterFile(layout, starters, index), text)),
   )
-  // Without a service, the check still runs through systemd.
-  const ownPaths = services.length === 0 ? [undefined] : services.map(({ env }) => env.get('PYTHONPATH'))
-  const forServices = (hasPython(details) || server ? ownPaths : []).map((own, index) =>
-    hostFile(
-      serviceSettingsFile(plan, details, index),
-      0o644,
-      serviceSettings(layout, details, folderOf(plan, services[index]?.service), own),
-    ),
-  )
-  const settings = hostFile(credentialFiles(airflowFolder).settings, 0o644, settingsOf(layout, details))
+  const settings = hostFile(credentialFiles(layout.airflowFolder).settings, 0o644, text)
   const isSame = [settings, ...connecting].every((file) => changeOf(file) === 'keep')
   const since = (isSame ? settingsSince(layout.loginFile) : undefined) ?? Date.now()
-  const launch = { since, python, file: serviceSettingsFile(plan, details, 0) }
   const delivery = {
-    folder: airflowFolder,
+    ...forServices(layout, details, starters, server?.uid),
     uid: account.uid,
-    files: details.files,
-    launch,
-    server: server && { folder: serverFolder, uid: server.uid, files: details.serverFiles },
+    launch: { since, python, file: starterFile(layout, starters, 0) },
+    followed: { at: details.orderedAt, starters },
   }
-  return withLogins(layout, redeemed, delivery, [...forAirflow, ...forServices, ...connecting])
+  return withLogins(layout, redeemed, delivery, [account, server ?? []].flat(), connecting)
 }
 
 /** Asks systemd for the services again, so that the check sees which settings really win. */
-async function targetsOf(plan: JoinPlan, details: AirflowDetails, { python }: JoinOptions): Promise<CheckTarget[]> {
+async function targetsOf(plan: JoinPlan, { python }: JoinOptions): Promise<CheckTarget[]> {
   const { account, server, services: planned } = plan
-  if (planned.length === 0) return [userTarget(account, serviceSettingsFile(plan, details, 0), python)]
+  if (planned.length === 0) return [userTarget(account, starterFile(plan.layout, [], 0), python)]
   const targets: CheckTarget[] = []
   for (const service of [...(await servicesOf(account)), ...(server ? await servicesOf(server) : [])]) {
-    const [env, { kwargs }] = [await environmentOf(service), credentialFiles(folderOf(plan, service))]
+    const [env, { kwargs }] = [await environmentOf(service), credentialFiles(folderOf(plan.layout, isServer(plan, service)))]
     if (env.get('AIRFLOW__SECRETS__BACKEND_KWARGS_CMD')?.includes(kwargs) !== true)
       throw new CommandError('install-failed', `another setting of ${service.unit} overrides the new ones`, {
         hint: `find it with \`systemctl cat ${service.unit}\`, remove it, and join with a new invitation`,

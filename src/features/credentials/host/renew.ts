@@ -4,17 +4,23 @@ import { dirname, join } from 'node:path'
 import { usageError, CommandError } from '../../../base/findings/failure.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
 import { type RenewedHost, renewHost, type RenewHostOptions, withLoginLock } from '../../../core/hosts/renew.ts'
-import { credentialFiles, readCredentials } from '../../../core/runtime/credential-files.ts'
+import { credentialFiles, readCredentials, type Credentials } from '../../../core/runtime/credential-files.ts'
 import { airflowProcesses, seesAllProcesses } from '../processes.ts'
 import { deliver, deliveryFile, readDelivery, writeFor } from './delivery.ts'
 import { joinedServices, otherBackendVariables } from './services.ts'
 import { VaultError } from '../../../vault/index.ts'
 import { type EnvTexts, isProjectRole, readAsProject } from './project-env.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { NOT_INVITED } from '../../../core/env-files/container-env.ts'
 
 /** A CI job logs in once, right after it has read the secret ID. */
 const JOB_LOGIN_MS = 10_000
 
 export const roleFolder = (loginFile: string, short: string): string => join(dirname(loginFile), short)
+
+export function heldOnHost(loginFile: string): (short: string) => Credentials | undefined {
+  return (short) => readCredentials(credentialFiles(roleFolder(loginFile, short)))
+}
 
 /** `pids` limits the processes that count. Default: all. @throws {CommandError | VaultError} */
 export async function renewAirflowHost(
@@ -40,7 +46,7 @@ export async function renewAirflowHost(
       loginFile,
       folderOf,
       unconnected,
-      deliver: () => deliver(readDelivery(loginFile), (role) => readCredentials(credentialFiles(folderOf(role)))),
+      deliver: () => deliver(readDelivery(loginFile), heldOnHost(loginFile)),
       // The provider's backend keeps the secret ID that it started with. Only this timer uses a project's.
       mayRetire: (replacedAt, role) =>
         purpose === 'ci'
@@ -66,7 +72,9 @@ export function refreshHostEnvs(
     const { uid, compose: { envFolder = '', envs = [] } = {} } = readDelivery(loginFile)
     const result = { updated: [] as string[], problems: [] as string[], texts: new Map() }
     for (const env of envs) {
-      const credentials = readCredentials(credentialFiles(roleFolder(loginFile, env.role)))
+      const credentials = heldOnHost(loginFile)(env.role)
+      // Compose refuses to run while an env file is missing.
+      if (credentials === undefined) writeFor(uid, join(envFolder, env.file), sensitive(NOT_INVITED))
       if (credentials === undefined || ![...issued, ...kept].includes(env.role)) continue
       try {
         const { text, problems, env: listed } = await readAsProject(readHostLogin(loginFile), credentials, env, signal)

@@ -19,7 +19,7 @@ import { blocked } from '../../../core/workloads/launcher.ts'
 import { oldVariables } from '../../../core/workloads/outdated-values.ts'
 import { readSecretVersions, serverTime } from '../../../vault/index.ts'
 import { LOGIN_TEST } from './check.ts'
-import { readDelivery } from './delivery.ts'
+import { readDelivery, type Followed } from './delivery.ts'
 import type { EnvTexts } from './project-env.ts'
 import { type NamedAnswer, nextLookups, reloadsLogin, reportedFindings } from './report-findings.ts'
 import { findHostWorkloads, type HostWorkloads } from './workloads.ts'
@@ -45,6 +45,7 @@ export async function reportLookups(
   const { lookups, mount, host, roles, lifetimeMs } = login
   if (lookups === undefined) return undefined
   const hub = { name: login.hub, vault: { mount } }
+  const { followed } = readDelivery(loginFile)
   // Two logins, because a host's token may expire while Airflow is asked.
   const inVault = <T>(work: (target: RecordTarget) => Promise<T>): Promise<T> =>
     withLoginLock(loginFile, signal, () =>
@@ -68,6 +69,7 @@ export async function reportLookups(
       role: roles[0]?.name ?? '',
       listed: listed.map(subjectOf),
       lists: lookups.lists,
+      orderedAt: followed?.refused?.at ?? followed?.at,
       cursor,
       findings,
       oldInContainers:
@@ -112,12 +114,10 @@ async function askAirflow(
   const { kwargs } = credentialFiles(delivery.folder)
   const url = String(parseRecord(delivery.files.find(({ name }) => kwargs.endsWith(`/${name}`))?.text ?? '')?.['url'])
   const hasLostLogin = startedAt < statSync(kwargs).mtimeMs && !waiting.includes(role)
-  const findings = reportedFindings(answers, obstacles, {
-    url,
-    folders: login.lookups?.folders ?? [],
-    hasLostLogin,
-    restart,
-  })
+  const findings = [
+    ...orderFindings(delivery.followed, startedAt, restart),
+    ...reportedFindings(answers, obstacles, { url, folders: login.lookups?.folders ?? [], hasLostLogin, restart }),
+  ]
   const isRunning = startedAt < Infinity || obstacles.length === 0
   return {
     findings,
@@ -128,6 +128,15 @@ async function askAirflow(
       answers.every(reloadsLogin) &&
       findings.every(({ state, subjects }) => subjects || state !== 'problem'),
   }
+}
+
+function orderFindings(followed: Followed | undefined, startedAt: number, restart: string | undefined): ReportedFinding[] {
+  const { refused, changedAt = 0 } = followed ?? {}
+  const found: [message: string, hint: string][] = []
+  if (refused !== undefined)
+    found.push([`Airflow keeps its earlier files, because ${refused.why}`, 'fix the cause, and invite the host again'])
+  if (startedAt < changedAt) found.push(['Airflow started before its files changed', restart ? `run \`${restart}\`` : 'restart Airflow'])
+  return found.map(([message, hint]) => ({ state: 'problem', message, hint }))
 }
 
 /** A list includes deleted entries. They are dropped last, because a pipeline may delete one during the lookups. */

@@ -14,8 +14,8 @@ import { airflowProcesses } from '../processes.ts'
 import { requireAccount } from './account.ts'
 import { type CheckTarget, passPython, serviceWorkload, userTarget } from './check.ts'
 import type { Delivery } from './delivery.ts'
-import { layoutOf } from './layout.ts'
 import { environmentOf, joinedServices, pythonOf } from './services.ts'
+import { layoutOf } from '../../../core/hosts/layout.ts'
 
 export interface HostWorkloads extends FoundWorkloads {
   /** When the oldest running part of Airflow started, in Unix ms. */
