@@ -37,7 +37,6 @@ import { readOccupied } from './occupied.ts'
 import { isMarkedPolicy } from './read-access.ts'
 import { capabilitiesOn, unlessDenied } from './unreadable.ts'
 import { changePolicies } from './write-policy.ts'
-import { markedPolicy } from '../../hub/access/access.ts'
 import { POLICIES } from '../../hub/access/access-policies.ts'
 
 interface CatalogOptions {

@@ -51,7 +51,7 @@ export function filesOnHost(
   roles: RolesOnHost,
   { addresses: [address], namespace, caCert }: HostVault,
 ): { readonly files: HostFiles; readonly warnings: readonly string[] } {
-  const folder = folderOnHost(open, roles, { address, namespace, connection: { caCert } })
+  const folder = folderOnHost(open, roles, { address, namespace, caCertFile: undefined, connection: { caCert } })
   const { serverFolder } = layoutOf({ hub: open.hub.name, environment: open.environment })
   const files = {
     files: templatesOf(filesOfRole(folder), folder.files.folder),

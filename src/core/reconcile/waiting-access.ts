@@ -3,30 +3,16 @@
  * operator. A grant that waits is a note, and a withdrawal blocks the plan.
  */
 import { abridged } from '../../base/text/plural.ts'
-import { grantPolicyText, roleName } from '../../hub/access/access.ts'
-import { POLICIES, ROLES } from '../../hub/access/access-policies.ts'
-import {
-  accessOf,
-  grantPolicy,
-  grantsOf,
-  type Hub,
-  type HubAccess,
-  isGrantPolicy,
-  isVaultRole,
-  locationOfRole,
-  namesIn,
-  roleIdOf,
-  vaultNameOf,
-} from '../../hub/index.ts'
-import { isRoleIdle } from '../../hub/env-vars.ts'
+import { grantPolicyText } from '../../hub/access/access.ts'
+import { POLICIES } from '../../hub/access/access-policies.ts'
+import { grantPolicy, grantsOf, type Hub, type HubAccess } from '../../hub/index.ts'
 import { listPolicies, readPolicy } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
-import { isMarkedPolicy, policiesOfRole } from '../apply/read-access.ts'
-import { type Actual, addressOf, type Blocked, type Change, idOf, isEntry, type Plan } from '../plan/index.ts'
+import { isMarkedPolicy } from '../apply/read-access.ts'
+import { type Actual, addressOf, type Blocked, type Change, idOf, type Plan } from '../plan/index.ts'
 import { warn } from '../runtime/observer.ts'
 import { type OpenHub } from '../runtime/open-hub.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
-import { projectFolder } from '../../hub/layout.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { effectOf, entriesIn, storedPolicy } from './access-changes.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'

@@ -22,6 +22,7 @@ import { claimEnvironment } from '../../core/runtime/check-environment.ts'
 import { messageOf, usageError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { recordLogin } from './record-login.ts'
+import type { Session } from '../../core/entries/find.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
@@ -32,6 +33,8 @@ export interface ApplyHubOptions extends PlanHubOptions {
   readonly claim?: ((from: string | undefined) => Promise<boolean>) | undefined
   /** Called after the apply if anything was changed. Receives the client that made the changes. */
   readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
+  /** Called last, after a complete apply of the whole hub. */
+  readonly afterWhole?: ((session: Session) => Promise<void>) | undefined
   /** Called instead of `afterChanges` if nothing was changed. */
   readonly afterNoChanges?: ApplyHubOptions['afterChanges']
 }
@@ -96,11 +99,10 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
         )
       const after = applied.done.length > 0 ? options.afterChanges : options.afterNoChanges
       if (!signal.aborted) await after?.(endpoint, client)
-      if (isComplete(plan, applied, signal))
-        await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }, project, {
-          ...reads,
-          plan,
-        })
+      if (!isComplete(plan, applied, signal)) return { plan, applied }
+      const done = { ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }
+      await publishIndexes(done, project, { ...reads, plan })
+      if (project === undefined && plan.leftOut === undefined) await options.afterWhole?.(done)
       return { plan, applied }
     },
   })

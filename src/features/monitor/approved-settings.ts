@@ -1,4 +1,4 @@
-/** Remembers the pinned settings of the last invitation, in a record that no pipeline can write. */
+/** Remembers the pinned settings that the operator last confirmed, in a record that no pipeline can write. */
 import * as z from 'zod'
 import { parseRecord } from '../../base/json/record.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -28,9 +28,9 @@ export async function reviewSettings(session: Session, pinned: PinnedSettings): 
   return { changes, isFirst: cas === 0 && (await readRecord(HEARTBEAT, session)).cas === 0 }
 }
 
-/** Whether an invitation has sent the host unseal shares. */
-export async function wasSentShares(session: Session, host: string): Promise<boolean> {
-  return (await readRecord(APPROVED, session)).content.withShares?.includes(host) === true
+/** Returns the hosts to which an invitation has sent unseal shares. */
+export async function hostsWithShares(session: Session): Promise<string[]> {
+  return (await readRecord(APPROVED, session)).content.withShares ?? []
 }
 
 /** `sharesTo` is the host to which this invitation sends unseal shares. */

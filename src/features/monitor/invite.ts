@@ -1,10 +1,8 @@
 /** `plenum monitor invite`: sets up the roles of the maintenance service, and wraps what its host needs. */
-import { relative, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import type { Identities } from '../../base/encryption/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { isExecutable } from '../../base/system/programs.ts'
-import { readStoredFile } from '../../base/text/index.ts'
 import { keyFolderOf, readKeySet } from '../../core/cluster/key-folder.ts'
 import { writeTimerRole } from '../../core/credentials/timer-login.ts'
 import { backupTimerRole, monitorRole, rotateRole } from '../../core/credentials/timer-roles.ts'
@@ -26,9 +24,12 @@ import { redeployHint } from '../../hub/formats/heartbeat-format.ts'
 import { listenAddressOf } from '../../hub/schema/maintenance-schema.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { openKeyFiles, requireWorkingShares } from '../cluster/index.ts'
-import { recordApproval, reviewSettings, type SettingsReview, wasSentShares } from './approved-settings.ts'
+import { recordApproval, reviewSettings, type SettingsReview, hostsWithShares } from './approved-settings.ts'
 import { settingsOf } from './maintenance.ts'
-import { filesOfService } from './service-copy.ts'
+import { canFollow, copyOfHub, sendCopy } from './sent-copy.ts'
+import { WEBHOOK_VARIABLE, webhookUrl } from './webhook.ts'
+import { parseEnv } from 'node:util'
+import { unlessDenied } from '../../core/apply/index.ts'
 
 export interface InviteOptions extends EntryOptions {
   readonly host: string
@@ -58,6 +59,7 @@ export async function inviteMaintenanceHost(
     for (const role of timers) await writeTimerRole(open, role, session)
     const details = sensitive(JSON.parse(JSON.stringify({ ...delivery, variables: variables?.reveal(), shares })))
     const invitation = await createInvitation(session, { ...order, details })
+    await sendCopy(session, { files: delivery.files, hubFile: delivery.hubFile })
     await recordApproval(session, pinned, shares && options.host)
     // `cluster init` could not write this record, because the hub had no mount yet.
     await changeRecord(KEY_SET, session, (stored) => (stored ? undefined : readKeySet(keyFolderOf(open))))
@@ -81,34 +83,54 @@ export async function previewMaintenanceInvitation(open: OpenHub, options: Invit
   return [...changes, ...describeInvitation(open.hub, order), `send ${sent.join(', ')} with the invitation`]
 }
 
-async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: InviteOptions) {
-  const { hub } = open
+async function planInvitation(open: OpenHub, { host, lifetimeMs, variables, observer }: InviteOptions) {
   const settings = settingsOf(open)
   const { backup } = settings
   requireInvitable(open, { host, lifetimeMs })
   if (settings.kubernetes !== undefined)
     throw usageError(`the maintenance service of ${open.environment} runs in Kubernetes`, redeployHint())
-  const files = await filesOfService(open, observer)
-  const timers = [monitorRole(open), rotateRole(hub), ...(backup === undefined ? [] : [backupTimerRole(hub)])]
+  if (variables !== undefined) webhookUrl(parseEnv(variables.reveal())[WEBHOOK_VARIABLE])
+  const timers = rolesOfService(open)
   const delivery = {
-    files: [...files].map(([path, file]) => ({
-      path,
-      text: readStoredFile(file).toString(),
-      isProgram: isExecutable(file),
-    })),
-    hubFile: relative(hub.folder, hub.file),
+    ...(await copyOfHub(open, observer)),
     listen: listenAddressOf(settings),
     backupFolder: backup?.to.startsWith('/') === true ? resolve(backup.to) : undefined,
   }
   return { timers, delivery, order: { purpose: 'maintenance', host, lifetimeMs, roles: timers } as const }
 }
 
+function rolesOfService(open: OpenHub): ReturnType<typeof monitorRole>[] {
+  const { hub, target } = open
+  return [monitorRole(open), rotateRole(hub), ...(target.maintenance?.backup === undefined ? [] : [backupTimerRole(hub)])]
+}
+
+/**
+ * Sends a joined service the pinned settings that have changed, once `approve` agrees. Does nothing for a token that may
+ * not, or if the change needs an invitation: `plenum status` reports both. Returns whether it has sent any.
+ * @throws {CommandError | VaultError}
+ */
+export async function sendChangedSettings(session: Session, approve: InviteOptions['approve']): Promise<boolean> {
+  const { maintenance } = session.target
+  if (maintenance === undefined || maintenance.kubernetes !== undefined) return false
+  const pinned = pinnedSettings(session)
+  const review = await unlessDenied(() => reviewSettings(session, pinned))
+  if (review === 'hidden' || review.changes.length === 0 || !(await canFollow(session))) return false
+  const copy = await copyOfHub(session, session.observer)
+  for (const host of await hostsWithShares(session)) await warnOfCommandsBesideShares(session, { ...session, host })
+  if (!(await approve(review))) return false
+  for (const role of rolesOfService(session)) await writeTimerRole(session, role, session)
+  await sendCopy(session, copy)
+  await recordApproval(session, pinned)
+  await changePublished(session, async () => ({ maintenance: declarationsDigest(session) }))
+  return true
+}
+
 async function warnOfCommandsBesideShares(
   session: Session,
-  { host, autoUnseal, observer }: InviteOptions,
+  { host, autoUnseal, observer }: Pick<InviteOptions, 'host' | 'autoUnseal' | 'observer'>,
 ): Promise<void> {
   if (!session.hub.entries.some(({ rotate }) => rotate?.by === 'command')) return
-  if (autoUnseal === undefined && !(await wasSentShares(session, host))) return
+  if (autoUnseal === undefined && !(await hostsWithShares(session)).includes(host)) return
   warn(
     observer,
     `rotation commands will run on ${host} beside the unseal shares of ${autoUnseal ? 'this' : 'an earlier'} invitation, which give full control of Vault`,

@@ -43,6 +43,9 @@ import { sectionsOf } from './model/sections.ts'
 import { ownRenewalOf } from './own-login.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { withSelection } from '../../base/system/selection.ts'
+import { WEBHOOK_VARIABLE, type Webhook } from './webhook.ts'
+import { followSentCopy } from './sent-copy.ts'
+import { isServiceCopy } from '../../core/runtime/service-copy.ts'
 
 export interface MaintenanceOptions {
   /** The command that starts Plenum. */
@@ -52,6 +55,8 @@ export interface MaintenanceOptions {
   /** What the heartbeat shows the web UI besides the backups. */
   readonly sections: () => readonly StatusSection[]
   readonly log: (line: string) => void
+  /** The heartbeat has the result of its last post. */
+  readonly webhook?: Pick<Webhook, 'result'> | undefined
   readonly signal: AbortSignal
 }
 
@@ -165,6 +170,12 @@ export class Maintenance {
     const declarations = declarationsDigest(hub) ?? ''
     const own = { instance: this.#instance, host: this.#host, isStopped: false, intervalMs, declarations }
     const turn = await this.#inVault(this.#options.signal, async (session) => {
+      // A rotation's script must not change under it.
+      const news = this.#running.size === 0 && isServiceCopy(hub) ? await followSentCopy(session) : undefined
+      if (news !== undefined) {
+        this.#options.log(news)
+        return undefined
+      }
       const { content: stored, cas } = await readRecord(HEARTBEAT, session)
       if (this.#seen?.cas !== cas) this.#seen = { cas, since: performance.now() }
       if (stored !== undefined && !mayLead(stored, { ...own, at: Date.now() }, performance.now() - this.#seen.since))
@@ -177,7 +188,8 @@ export class Maintenance {
       const results = Object.fromEntries(
         jobs.map(({ name }) => [name, this.#unlessTriggered(name, earlier[name], triggers)]),
       )
-      this.#state = { ...this.#state, jobs: { ...results, ...(this.#renewed && { renew: this.#renewed }) } }
+      const [renew, webhook] = [this.#renewed, this.#options.webhook?.result()]
+      this.#state = { ...this.#state, jobs: { ...results, ...(renew && { renew }), ...(webhook && { webhook }) } }
       const content = { ...own, status, at: Date.now(), jobs: this.#state.jobs }
       try {
         await writeRecord(HEARTBEAT, session, { content, cas })
@@ -188,6 +200,7 @@ export class Maintenance {
       this.#written = content
       return { jobs, triggers }
     })
+    if (turn === undefined) return this.#beat()
     if (typeof turn === 'string') {
       this.#written = undefined
       await this.#stopJobs()
@@ -244,7 +257,7 @@ export class Maintenance {
     if (!variables.get(DEPLOYMENT_VARIABLE) && readCredentials(folder.credentials(environment, role)) === undefined)
       return `this host has no credentials for the ${role} role`
     const [program = '', ...first] = this.#options.program
-    const { VAULT_TOKEN: _token, BAO_TOKEN: _baoToken, ...env } = variables.all()
+    const { VAULT_TOKEN: _token, BAO_TOKEN: _baoToken, [WEBHOOK_VARIABLE]: _url, ...env } = variables.all()
     // Only a warning says why a backup was not tested.
     const quiet = name === 'backup' ? [] : ['-q']
     const line = [...first, ...args, `--hub=${hub.file}`, `--env=${environment}`, ...quiet, ...this.#options.flags]

@@ -90,13 +90,13 @@ export class Monitor {
    * Runs the checks until the signal aborts. Calls `onRound` after each round, but not before every check has run at
    * least once.
    */
-  async run(onRound: (firing: Firing[]) => void): Promise<void> {
+  async run(onRound: (firing: Firing[]) => void | Promise<void>): Promise<void> {
     const { interval, fullEvery, signal } = this.#options
     const repeat = async (pause: number, round: () => Promise<void>): Promise<void> => {
       try {
         for (; ; await wait(pause, undefined, { signal })) {
           await round()
-          if ([...this.#results.values()].every(({ at }) => at !== undefined)) onRound(firingOf(this.#samples()))
+          if ([...this.#results.values()].every(({ at }) => at !== undefined)) await onRound(firingOf(this.#samples()))
         }
       } catch (error) {
         if (!signal.aborted) throw error

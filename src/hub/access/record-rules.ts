@@ -34,6 +34,11 @@ export function rotationPath(hub: Pick<Hub, 'name'>, part: 'records' | 'values',
   return `${ownFolder(hub)}/rotation/${part}/${kind}/${id}`
 }
 
+/** Returns the path of the copy of the hub that the operator has confirmed for the maintenance service. */
+export function sentCopyPath(hub: Pick<Hub, 'name'>): string {
+  return `${ownFolder(hub)}/pinned-files`
+}
+
 export function activeRevocationsPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/active-revocations`
 }
@@ -67,6 +72,7 @@ export function monitorRecordRules(hub: Hub): PolicyRule[] {
       ['read'],
       'when to copy the revocation log',
     ),
+    optional({ exact: dataAt(hub, sentCopyPath(hub)) }, ['read'], 'the settings that the operator has confirmed'),
     optional({ exact: dataAt(hub, leasePath(hub)) }, ['read'], why),
     optional({ below: dataAt(hub, projectLeasesFolder(hub)) }, ['read'], why),
     optional({ below: `${hub.vault.mount}/metadata/${projectLeasesFolder(hub)}` }, ['list'], why),

@@ -9,7 +9,7 @@ import { WHOLE_HUB } from './entry-index.ts'
 import { section, type StatusFinding, type StatusSection } from './status-format.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
-export const JOBS = ['backup', 'revocations', 'rotate', 'renew'] as const
+export const JOBS = ['backup', 'revocations', 'rotate', 'renew', 'webhook'] as const
 export type JobName = (typeof JOBS)[number]
 
 export interface JobResult {
@@ -52,7 +52,9 @@ export const redeployHint = (environment?: string): string =>
 
 const isInPod = (digest: string | undefined): boolean => digest?.startsWith(KUBERNETES_DIGEST) === true
 const update = (host: string, wanted: string | undefined, environment?: string): string =>
-  isInPod(wanted) ? redeployHint(environment) : invite(host, environment)
+  isInPod(wanted)
+    ? redeployHint(environment)
+    : `run ${plenum('apply', environment)} as the operator, and confirm the service's settings. If that has not helped in a minute, ${invite(host, environment)}`
 
 const firstPod = (environment?: string): string =>
   `${redeployHint(environment)}; if you have, see whether its pod has started with \`kubectl get pods -A -l app.kubernetes.io/name=plenum\``
@@ -162,7 +164,7 @@ function outdatedOf(
     return [
       problem(
         `the plenum.yaml on ${host} differs from this checkout's`,
-        `update this checkout, or apply it and then ${update(host, checkout, environment)}`,
+        `update this checkout, or ${isInPod(checkout) ? 'apply it and then ' : ''}${update(host, checkout, environment)}`,
       ),
     ]
   return []

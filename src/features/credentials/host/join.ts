@@ -6,7 +6,6 @@
  * Airflow is never restarted.
  */
 import { existsSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
 import { otherBackends } from '../../../airflow/other-backend.ts'
 import { BACKEND_VARIABLE } from '../../../airflow/settings.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'

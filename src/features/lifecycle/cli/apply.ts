@@ -19,6 +19,7 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
   // With --project, the token may be unable to read the other projects' entries.
   const isCompared = project === undefined && hub.hub.entries.some(({ rotate }) => rotate !== undefined)
   const rotation = isCompared ? await import('../../rotate/index.ts') : undefined
+  const monitor = hub.target.maintenance && (await import('../../monitor/cli/index.ts'))
   const result = await interruptible((signal) =>
     applyHub(hub, {
       overwrite,
@@ -27,6 +28,7 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       project,
       claim: options.claim === true ? confirmClaim : undefined,
       approve: (plan, where) => confirmApply(where, plan, options, screen),
+      afterWhole: monitor && ((session) => monitor.offerSettings(session, options, screen)),
       observer: showingPlans(screen, all),
       signal,
       ...rotation?.sharedUserChecks(hub, { observer: screen, signal }),

@@ -4,7 +4,6 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { requireSystemdHost } from '../../../core/systemd/host.ts'
-import { pinnedChangeText } from '../../../hub/formats/pinned-changes.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { readTextFile } from '../../../terminal/input.ts'
@@ -18,6 +17,7 @@ import { inviteMaintenanceHost, previewMaintenanceInvitation } from '../invite.t
 import { type JoinedService, joinMaintenance, previewJoin } from '../join.ts'
 import type { InviteFlags, JoinFlags } from './options.ts'
 import { requireRunnerApart } from '../../../core/hosts/runner.ts'
+import { approveSettings } from './settings.ts'
 
 export async function invite(flags: InviteFlags, screen: Screen): Promise<number> {
   const { host, lifetime: lifetimeMs } = flags
@@ -28,7 +28,7 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
   const shares = flags.shares && (await sharesFromFiles(flags.shares, identities, screen.io))
   const autoUnseal = flags.autoUnseal === true ? { shares, identities } : undefined
   const variables = flags.variables === undefined ? undefined : readTextFile(flags.variables)
-  const approve = (review: SettingsReview) => approveSettings(review, flags, screen)
+  const approve = (review: SettingsReview) => approveSettings(review, host, flags, screen)
   const how = { host, lifetimeMs, autoUnseal, variables, approve, observer: screen }
   if (flags.dryRun === true)
     return concludeDryRun(
@@ -49,17 +49,6 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
   screen.print(token.reveal())
   screen.document({ host, invitation: token.reveal(), expiresAt: isoOrNull(expiresAt) })
   return 0
-}
-
-async function approveSettings(
-  { changes, isFirst }: SettingsReview,
-  flags: InviteFlags,
-  screen: Screen,
-): Promise<boolean> {
-  if (changes.length === 0) return true
-  screen.sayAlways(isFirst ? 'the service gets these settings:' : 'these settings differ from the last invitation:')
-  for (const change of changes) screen.sayAlways(`  ${pinnedChangeText(change)}`)
-  return isFirst || flags.dryRun === true || confirmOrFail(`send these settings to ${flags.host}`, flags, screen)
 }
 
 export async function join(flags: JoinFlags, screen: Screen): Promise<number> {

@@ -11,7 +11,7 @@ import { waitUntil } from '../../../base/system/wait-until.ts'
 import { isSettled, Maintenance, settingsOf } from '../maintenance.ts'
 import { msOf } from '../model/jobs.ts'
 import { isConfined, TIMER } from '../../../hub/index.ts'
-import type { Firing } from '../model/alerts.ts'
+import { type Firing, noteLines, titleOf } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { Monitor } from '../monitor.ts'
@@ -29,9 +29,9 @@ import type { ConfigFlags, MonitorFlags } from './options.ts'
 import type { CheckResult } from '../../../hub/formats/check-result.ts'
 import { usesService } from '../../../core/runtime/with-vault.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { WEBHOOK_VARIABLE, Webhook, webhookUrl } from '../webhook.ts'
 
 const FIRST_JOBS_MS = 120_000
-const MAX_NOTES = 10
 const DAY = 86_400_000
 
 export function monitor(options: MonitorFlags, screen: Screen): Promise<number> {
@@ -57,7 +57,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, signal })
     if (once) return report(await watch.once(), watch.checks(), screen)
-    return serve(watch, listen, undefined, signal, screen)
+    return serve(watch, { listen, webhook: webhookOf(hub) }, signal, screen)
   })
 }
 
@@ -89,18 +89,28 @@ function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<
       ],
       signal,
     })
-    const sections = () => watch.hostSections()
-    const jobs = new Maintenance(hub, { program: process.argv.slice(0, 2), flags, sections, log, signal })
-    await jobs.renew()
+    const [sections, webhook] = [() => watch.hostSections(), webhookOf(hub)]
+    const jobs = new Maintenance(hub, { program: process.argv.slice(0, 2), flags, sections, log, webhook, signal })
+    await Promise.all([jobs.renew(), webhook?.tell([], signal)])
     const run = (): Promise<void> => jobs.run().finally(() => ended.abort())
-    return serve(watch, listen ?? 'none', { run, state: () => jobs.state() }, signal, screen)
+    return serve(watch, { listen: listen ?? 'none', jobs: { run, state: () => jobs.state() }, webhook }, signal, screen)
   })
+}
+
+function webhookOf({ hub, environment, env }: OpenHub): Webhook | undefined {
+  const url = webhookUrl(env.get(WEBHOOK_VARIABLE))
+  return url && new Webhook(url, `${hub.name} (${environment})`)
+}
+
+interface Served {
+  readonly listen: MonitorFlags['listen']
+  readonly jobs?: Pick<Maintenance, 'run' | 'state'>
+  readonly webhook: Webhook | undefined
 }
 
 async function serve(
   watch: Monitor,
-  listen: MonitorFlags['listen'],
-  jobs: Pick<Maintenance, 'run' | 'state'> | undefined,
+  { listen, jobs, webhook }: Served,
   signal: AbortSignal,
   screen: Screen,
 ): Promise<number> {
@@ -116,7 +126,16 @@ async function serve(
     // Otherwise, every start would raise alerts about the service's own stop, or about the backup that it is taking.
     const isReady = (): boolean => jobs === undefined || signal.aborted || isSettled(jobs.state())
     await waitUntil({ waitMs: FIRST_JOBS_MS }, isReady)
-    await watch.run(logChanges(screen))
+    const log = logChanges(screen)
+    await watch.run(async (firing) => {
+      log(firing)
+      // The active instance posts.
+      if (webhook === undefined || jobs?.state().role === 'standby') return
+      const before = webhook.result()?.error
+      await webhook.tell(firing, signal)
+      const { error } = webhook.result() ?? {}
+      if (error !== undefined && error !== before) screen.warn(error, `check ${WEBHOOK_VARIABLE}`)
+    })
   }
   try {
     await Promise.all([jobs?.run(), watchAfterFirstJobs()])
@@ -154,18 +173,8 @@ function logChanges(screen: Screen): (alerts: readonly Firing[]) => void {
   }
 }
 
-function titleOf({ name, labels }: Firing): string {
-  const pairs = Object.entries(labels).flatMap(([key, value]) => (value === '' ? [] : `${key}=${value}`))
-  return visible([name, ...pairs].join(' '))
-}
-
 function alertText(alert: Firing): string {
-  const { severity, summary, notes } = alert
-  return [
-    `${severity.padEnd(8)} ${titleOf(alert)}: ${summary}`,
-    ...notes.slice(0, MAX_NOTES).map((note) => visible(note)),
-    ...(notes.length > MAX_NOTES ? [`and ${notes.length - MAX_NOTES} more`] : []),
-  ].join('\n           ')
+  return [`${alert.severity.padEnd(8)} ${titleOf(alert)}: ${alert.summary}`, ...noteLines(alert)].join('\n           ')
 }
 
 export async function setup(options: Flags<typeof DRY_RUN>, screen: Screen): Promise<number> {

@@ -4,6 +4,7 @@
  */
 import type { Labels } from '../../../base/text/exposition.ts'
 import { LIMITS, type MetricName, notesOf, type Sample } from '../../../core/health/metrics.ts'
+import { visible } from '../../../base/sensitive/index.ts'
 
 export interface Alert {
   readonly name: string
@@ -145,6 +146,13 @@ export const ALERTS: readonly Alert[] = [
   ),
 ]
 
+/** While `source` fires, the `targets` with the same values of the labels in `equal` are muted. */
+export const MUTES: readonly { source: string; targets: readonly string[]; equal: readonly string[] }[] = [
+  { source: 'PlenumVaultDown', targets: ['PlenumCheckFailed', 'PlenumClusterDegraded'], equal: [] },
+  { source: 'PlenumAirflowLoginRejected', targets: ['PlenumVerifyFailing', 'PlenumAirflowFailing'], equal: [] },
+  { source: 'PlenumCredentialEnded', targets: ['PlenumCredentialEnding'], equal: ['role'] },
+]
+
 export interface Firing extends Pick<Alert, 'name' | 'severity' | 'summary'>, Pick<Sample, 'labels' | 'notes'> {}
 
 export function firingOf(samples: readonly Sample[]): Firing[] {
@@ -155,4 +163,16 @@ export function firingOf(samples: readonly Sample[]): Firing[] {
       .filter(({ labels }) => Object.entries(only).every(([key, value]) => (labels[key] ?? '') === value))
       .map((one) => ({ name, severity, summary, labels: one.labels, notes: notesOf(one) })),
   )
+}
+
+export function titleOf({ name, labels }: Firing): string {
+  const pairs = Object.entries(labels).flatMap(([key, value]) => (value === '' ? [] : `${key}=${value}`))
+  return visible([name, ...pairs].join(' '))
+}
+
+const MAX_NOTES = 10
+
+export function noteLines({ notes }: Firing): string[] {
+  const more = notes.length > MAX_NOTES ? [`and ${notes.length - MAX_NOTES} more`] : []
+  return [...notes.slice(0, MAX_NOTES).map((note) => visible(note)), ...more]
 }

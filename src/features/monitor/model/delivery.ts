@@ -1,11 +1,14 @@
 /** What an invitation delivers to the maintenance service's host. Pure. */
 import * as z from 'zod'
 
-export interface Delivery {
+export interface HubCopy {
   /** The files of the hub's folder that the service needs. `path` is relative to that folder. */
   readonly files: readonly { readonly path: string; readonly text: string; readonly isProgram: boolean }[]
   /** The name of the hub's main file. */
   readonly hubFile: string
+}
+
+export interface Delivery extends HubCopy {
   readonly listen: { readonly host: string; readonly port: number }
   readonly backupFolder?: string | undefined
   /** The contents of the unit's environment file. */
@@ -21,9 +24,12 @@ export function isDeliverable(path: string): boolean {
 
 const PATH = z.string().refine(isDeliverable)
 
+const FILES = { files: z.array(z.object({ path: PATH, text: z.string(), isProgram: z.boolean() })), hubFile: PATH }
+
+export const COPY: z.ZodType<HubCopy> = z.object(FILES)
+
 export const DELIVERY: z.ZodType<Delivery> = z.object({
-  files: z.array(z.object({ path: PATH, text: z.string(), isProgram: z.boolean() })),
-  hubFile: PATH,
+  ...FILES,
   listen: z.object({ host: z.string(), port: z.int().min(1).max(65_535) }),
   backupFolder: z
     .string()

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { stringify } from 'yaml'
 import type { Project } from '../../../hub/index.ts'
-import { type Alert, ALERTS } from './alerts.ts'
+import { type Alert, ALERTS, MUTES } from './alerts.ts'
 import { labelsText } from '../../../base/text/exposition.ts'
 import { METRICS, type Scope } from '../../../core/health/metrics.ts'
 
@@ -60,11 +60,6 @@ export function routesText(scope: Scope, projects: readonly Project[], { mailTo,
     matchers: [labelsText({ project })],
     continue: true,
   }))
-  const inhibit = (source: string, targets: string, ...equal: string[]) => ({
-    source_matchers: [`alertname="${source}"`],
-    target_matchers: [`alertname=~"${targets}"`],
-    equal: ['hub', 'environment', ...equal],
-  })
   return yamlText({
     global: { smtp_smarthost: smtp, smtp_from: mailTo, smtp_require_tls: !/^(?:localhost|127\.0\.0\.1):/.test(smtp) },
     route: {
@@ -81,11 +76,11 @@ export function routesText(scope: Scope, projects: readonly Project[], { mailTo,
       name,
       email_configs: [{ to, send_resolved: true }],
     })),
-    inhibit_rules: [
-      inhibit('PlenumVaultDown', 'PlenumCheckFailed|PlenumClusterDegraded'),
-      inhibit('PlenumAirflowLoginRejected', 'PlenumVerifyFailing|PlenumAirflowFailing'),
-      inhibit('PlenumCredentialEnded', 'PlenumCredentialEnding', 'role'),
-    ],
+    inhibit_rules: MUTES.map(({ source, targets, equal }) => ({
+      source_matchers: [`alertname="${source}"`],
+      target_matchers: [`alertname=~"${targets.join('|')}"`],
+      equal: ['hub', 'environment', ...equal],
+    })),
   })
 }
 
