@@ -7,7 +7,11 @@ export const NO_AIRFLOW = { '--no-airflow': 'check only from this machine, witho
 export const STRICT_LOOKUPS = { '--strict': 'also fail if Airflow could not be asked' } as const
 
 export const ACCEPT_VAULT = {
-  '--accept-vault': 'connect Airflow for the first time even if it then gets other values (not implied by --yes)',
+  '--accept-vault [names]': {
+    help: 'connect Airflow for the first time even if it then gets other values: all, or these, separated by commas',
+    preset: '*',
+    parse: (text: string): readonly string[] => text.split(',').map((name) => name.trim()),
+  },
 } as const
 
 export const DRY_RUN = { '--dry-run': 'show what would change without changing anything' } as const

@@ -15,6 +15,12 @@ import { copiersOf, type Entry, titleOf } from './entry.ts'
 import { FileEdits } from './file-edits.ts'
 import { storedEnvName, externalLine } from '../../hub/env-var-entry.ts'
 import type { Json } from '../../base/sensitive/index.ts'
+import { keysInProject, pathInOverrides, pathInProject } from '../../hub/edit/declaration-path.ts'
+import { isDeepStrictEqual } from 'node:util'
+import { valueAt } from '../../hub/value.ts'
+import { isDevelopment } from '../../hub/local-vault.ts'
+import { findProject } from '../../hub/layout.ts'
+import { envVarsNamed } from '../../hub/pages.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
@@ -51,15 +57,47 @@ export function declareExternal(
   edits: FileEdits,
   entry: Named & { readonly isSetting?: boolean | undefined },
 ): void {
-  const { file, keys } = declarationPath(open.hub, entry)
   const name = storedEnvName(entry)
   const written =
     name === undefined ? { external: true } : externalLine(entry.id, name, entry.isSetting ? { setting: true } : {})
-  if (name !== undefined && writtenAt(edits.text(file), keys) !== undefined)
+  if (name !== undefined && envVarsNamed(open.hub, `${entry.project}/${name}`).length > 0)
     throw new CommandError('entry-exists', `another environment variable is called ${name}`, {
       hint: 'rename that one first',
     })
-  edits.edit(file, (text) => setValue(text, keys, written as Json))
+  declareNew(open, edits, entry.project, keysInProject(entry), written as Json)
+}
+
+/**
+ * Writes a new declaration, given its keys in the project. A name that starts in a shared Vault belongs only to the
+ * environments that have set it, so that the others lack nothing. It moves to the project once all of them have.
+ * @throws {CommandError}
+ */
+export function declareNew(
+  open: OpenHub,
+  edits: FileEdits,
+  project: string,
+  keys: readonly string[],
+  written: Json,
+): void {
+  const { hub, target, environment } = open
+  const others = [...hub.environments.keys()].filter((name) => name !== environment)
+  const places = others.map((name) => pathInOverrides(hub, name, project, keys))
+  const found = places.map((place) => writtenAt(edits.text(place.file), place.keys) ?? undefined)
+  const isEverywhere = found.every((one) => isDeepStrictEqual(one, written))
+  const isOwn = (target.kind === 'remote' && !isDevelopment(environment)) || found.some((one) => one !== undefined)
+  // Compose needs a service's env file in every environment.
+  const isShared =
+    isEverywhere || !isOwn || valueAt(written, ['to']) !== undefined || !findProject(hub.projects, project)
+  const place = isShared ? pathInProject(hub, project, keys) : pathInOverrides(hub, environment, project, keys)
+  edits.edit(place.file, (text) => setValue(text, place.keys, written))
+  for (const one of isEverywhere ? places : []) edits.edit(one.file, (text) => withoutOverride(text, one.keys))
+}
+
+/** The section and the project go with their last override. */
+function withoutOverride(text: string, keys: readonly string[]): string {
+  const isLast = Object.keys(writtenAt(text, keys.slice(0, -1)) ?? {}).length === 1
+  const isInside = keys.length > 1 && keys.at(-1) !== 'overrides'
+  return isLast && isInside ? withoutOverride(text, keys.slice(0, -1)) : setValue(text, keys, undefined)
 }
 
 /**

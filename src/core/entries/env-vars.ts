@@ -5,7 +5,7 @@ import { envVarPath } from '../../hub/edit/declaration-path.ts'
 import { isPointer, ownEnvVar, envNameOf } from '../../hub/env-var-entry.ts'
 import { ENV_PREFIX, type ListedEnvVar } from '../../hub/env-var-name.ts'
 import { setHint } from '../../hub/external.ts'
-import { type DeclaredEntry, setValue } from '../../hub/index.ts'
+import type { DeclaredEntry } from '../../hub/index.ts'
 import { envVarsNamed } from '../../hub/pages.ts'
 import type { WrittenEnvVar } from '../../hub/schema/env-vars-schema.ts'
 import { warn } from '../runtime/observer.ts'
@@ -22,6 +22,7 @@ import {
   unknownEntryError,
 } from './find.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { declareNew } from './declarations.ts'
 
 export type NamedEnvVar = ListedEnvVar<DeclaredEntry>
 
@@ -83,10 +84,9 @@ export function pointerError(open: OpenHub, { name, field, entry }: NamedEnvVar,
 
 /** @throws {CommandError | ProblemsError} */
 export function listEnvVar(edits: FileEdits, project: string, name: string, written: WrittenEnvVar): NamedEnvVar {
-  const { file, keys } = envVarPath(edits.result().hub, project, name)
-  edits.edit(file, (text) => setValue(text, keys, written as Json))
+  declareNew(edits.result(), edits, project, ['env_vars', name], written as Json)
   const { hub, environment } = edits.result()
   const variable = envVarNamed(hub, `${project}/${name}`)
   if (variable !== undefined) return variable
-  throw notEditable(file, `environment ${environment} excludes the variable`)
+  throw notEditable(envVarPath(hub, project, name).file, `environment ${environment} excludes the variable`)
 }

@@ -7,7 +7,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { changeListPath, indexPath } from '../../hub/formats/entry-index.ts'
 import { foldersOfProject, newIdsOf, OBJECT_KINDS, objectFolder, vaultNameOf } from '../../hub/index.ts'
-import { isFromUi } from '../../hub/formats/marks.ts'
+import { isFromUi, isImportedOrSynced, isMarkedFor } from '../../hub/formats/marks.ts'
 import { listAllSecrets, readSecret, readSecretVersions } from '../../vault/index.ts'
 import { MAX_PARTS } from '../apply/applied-catalog.ts'
 import { entryFoldersOf, unlessDenied } from '../apply/index.ts'
@@ -16,7 +16,7 @@ import { type Entry, isLive, undeclaredEntry } from './entry.ts'
 import { readGrants, type Reading } from './refusals.ts'
 
 /** Returns the visible entries that were created in the web UI and are not declared yet. @throws {VaultError} */
-export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
+export async function awaitingDeclaration(reading: Reading, withImports = false): Promise<Entry[]> {
   const { hub, client, signal } = reading
   const { mount } = hub.vault
   const paths = new Set<string>()
@@ -35,7 +35,9 @@ export async function awaitingDeclaration(reading: Reading): Promise<Entry[]> {
   const found = await mapBounded([...paths].sort(), client.pace, async (path) => {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, path, signal))
     if (stored === 'hidden' || stored === undefined || !isLive(stored)) return []
-    return isFromUi(stored.customMetadata, hub.name) ? undeclaredEntry(hub, path, stored) : []
+    const marks = stored.customMetadata
+    const isImport = withImports && isImportedOrSynced(marks) && isMarkedFor(marks, hub.name)
+    return isImport || isFromUi(marks, hub.name) ? undeclaredEntry(hub, path, stored) : []
   })
   return found.flat()
 }

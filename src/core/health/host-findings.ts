@@ -97,7 +97,14 @@ function ofHost({ host, report, order, hasReported }: KnownHost, at: Situation):
   if (isBehind && now - order.at < SLACK_MS)
     return [notChecked(`${NOT_ASKED}: ${host} is taking its new files`, 'wait a minute', { code: VERDICT })]
   const findings = [
-    ...(isBehind ? [problem("the host has not taken Airflow's new files", `${journal}; for a new address or CA, ${joinAgain(host, at)}`)] : []),
+    ...(isBehind
+      ? [
+          problem(
+            "the host has not taken Airflow's new files",
+            `${journal}; for a new address or CA, ${joinAgain(host, at)}`,
+          ),
+        ]
+      : []),
     ...ofReport(host, report, at),
   ]
   const { answeredAt = report.at } = report
@@ -112,7 +119,11 @@ function ofHost({ host, report, order, hasReported }: KnownHost, at: Situation):
 }
 
 /** A host looks up whatever is in its role's folders, but only declared entries have to arrive. */
-function ofReport(host: string, { role: name, listed, lists = [], orderedAt, findings }: HostReport, at: Situation): Finding[] {
+function ofReport(
+  host: string,
+  { role: name, listed, lists = [], orderedAt, findings }: HostReport,
+  at: Situation,
+): Finding[] {
   const role = readersOf(accessOf(at.hub, at.target)).find((one) => one.name === name)
   if (role === undefined)
     return [problem(`Airflow uses role ${name}, which the hub no longer has`, joinAgain(host, at))]

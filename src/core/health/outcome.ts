@@ -55,7 +55,11 @@ export function problemsOf(error: unknown): Finding[] {
 }
 
 /** Returns one problem for all of the addresses, or none if there are no addresses. */
-export function listed(addresses: readonly (Address | `${'env' | 'host'}:${string}`)[], what: string, hint: string): Finding[] {
+export function listed(
+  addresses: readonly (Address | `${'env' | 'host'}:${string}`)[],
+  what: string,
+  hint: string,
+): Finding[] {
   const nameOf = (address: string): string => {
     const [, kind = '', id = address] = /^(connection|variable|secret|env):(.*)/s.exec(address) ?? []
     return storedEnvName({ kind, id }) ?? id

@@ -4,7 +4,15 @@ import { secretsSettings } from '../../airflow/settings.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { envVarListPath } from '../../hub/access/env-var-rules.ts'
-import { accessOf, centralReader, type HubRole, readersOf, roleOf, shortRoleName, vaultNameOf } from '../../hub/index.ts'
+import {
+  accessOf,
+  centralReader,
+  type HubRole,
+  readersOf,
+  roleOf,
+  shortRoleName,
+  vaultNameOf,
+} from '../../hub/index.ts'
 import { type AirflowEndpoint, servesPage, settingsOptions } from '../credentials/airflow-files.ts'
 import type { ClientFile } from '../credentials/client-file.ts'
 import { envVarSource } from '../credentials/env-vars-files.ts'

@@ -123,5 +123,7 @@ export function orderedFiles(host: string): VaultRecord<HostFiles | undefined> {
 
 /** The schema puts the keys in one order. */
 export function digestOfFiles(files: HostFiles): string {
-  return createHash('sha256').update(JSON.stringify(HOST_FILES.parse(files))).digest('hex')
+  return createHash('sha256')
+    .update(JSON.stringify(HOST_FILES.parse(files)))
+    .digest('hex')
 }

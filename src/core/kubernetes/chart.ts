@@ -133,6 +133,12 @@ export function taskPodAccount(release: Release): string {
     : accountOf('workers', release)
 }
 
+/** From chart 2.0 on, task pods always have an account of their own. A role admits it before the chart is upgraded. */
+export function nextTaskPodAccounts(release: Release): string[] {
+  const own = valueAt(release.values, ['workers', 'kubernetes'])
+  return executorOf(release.values).includes('Kubernetes') ? [accountIn([own], 'worker-kubernetes', release)] : []
+}
+
 function celeryLayers(values: Json): (Json | undefined)[] {
   return [valueAt(values, ['workers', 'celery']), valueAt(values, ['workers'])]
 }

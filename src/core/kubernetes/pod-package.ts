@@ -23,7 +23,7 @@ export const ZIP_KEY = 'plenum.zip'
 
 /** Returns the folders in which the official images have their packages, whichever Python they were built with. */
 export function sitePackages(airflowVersion: string): string[] {
-  const minors = airflowVersion.startsWith('2') ? [8, 9, 10, 11, 12] : [9, 10, 11, 12, 13, 14]
+  const minors = airflowVersion.startsWith('2') ? [8, 9, 10, 11, 12] : [9, 10, 11, 12, 13, 14, 15]
   return minors.map((minor) => `/home/airflow/.local/lib/python3.${minor}/site-packages`)
 }
 

@@ -124,9 +124,15 @@ function planOriginals(all: readonly Desired[], actual: readonly Actual[], optio
 
 /** Checks whether Vault matches plenum.yaml: nothing needs to change, and nothing is drifted, blocked or missing. */
 export function isEmptyPlan(plan: Plan): boolean {
-  return [plan.changes, plan.drifted, plan.blocked, plan.missing, plan.lostRevocations ?? [], plan.envVars ?? [], plan.hosts ?? []].every(
-    (list) => list.length === 0,
-  )
+  return [
+    plan.changes,
+    plan.drifted,
+    plan.blocked,
+    plan.missing,
+    plan.lostRevocations ?? [],
+    plan.envVars ?? [],
+    plan.hosts ?? [],
+  ].every((list) => list.length === 0)
 }
 
 function allVerdicts(

@@ -3,7 +3,8 @@ import type { Change, Plan } from './plan.ts'
 
 type Counted = Change['action'] | 'unchanged' | 'drifted' | 'blocked' | 'missing' | 'unmanaged'
 
-export const countChanges = ({ changes, envVars = [], hosts = [] }: Plan): number => changes.length + envVars.length + hosts.length
+export const countChanges = ({ changes, envVars = [], hosts = [] }: Plan): number =>
+  changes.length + envVars.length + hosts.length
 
 export function summaryOf(plan: Plan): Readonly<Record<Counted, number>> {
   const count = (action: Change['action']): number => plan.changes.filter((change) => change.action === action).length

@@ -13,10 +13,17 @@ export function storedPolicy(actual: readonly Actual[], name: string): string | 
 }
 
 /** A changed role counts as a withdrawal, because any of its settings may admit fewer clients. */
-export function effectOf(hub: Hub, access: HubAccess, { kind, action, address }: Change, actual: readonly Actual[]): AccessEffect {
+export function effectOf(
+  hub: Hub,
+  access: HubAccess,
+  { kind, action, address }: Change,
+  actual: readonly Actual[],
+): AccessEffect {
   if (action === 'delete' || (kind === 'role' && action !== 'create')) return 'withdrawal'
   const name = idOf(address)
-  const role = access.roles.find((one) => (kind === 'role' && isVaultRole(one) ? roleIdOf(locationOfRole(one)) : one.name) === name)
+  const role = access.roles.find(
+    (one) => (kind === 'role' && isVaultRole(one) ? roleIdOf(locationOfRole(one)) : one.name) === name,
+  )
   const delivers = role !== undefined && (isReader(role.purpose) || role.purpose.kind === 'project')
   if (action === 'create') return delivers && !isRoleIdle(hub, role) ? 'needed' : 'grant'
   const [before, after] = [rulesIn(storedPolicy(actual, name) ?? ''), rulesIn(access.policies.get(name) ?? '')]

@@ -184,7 +184,8 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     if (isConfined(hub.target))
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
     if (hub.target.kind === 'remote') plan = await withoutWaitingAccess(hub, plan, actual, options)
-    if (!partial && project === undefined && isMountReady(plan)) plan = await withHostChanges(plan, { ...hub, client, signal }, options)
+    if (!partial && project === undefined && isMountReady(plan))
+      plan = await withHostChanges(plan, { ...hub, client, signal }, options)
     return withCaution(hub, plan)
   })
 }

@@ -16,7 +16,15 @@ import { envVarSource } from '../credentials/env-vars-files.ts'
 import { filesOnHost, type RolesOnHost, rolesOnHost } from '../hosts/files.ts'
 import { writeHostPolicy } from '../hosts/invite.ts'
 import type { HostVault } from '../hosts/login-file.ts'
-import { type Assignment, digestOfFiles, type HostFiles, type HostOrder, hostOrder, orderedFiles, orderPath } from '../hosts/order.ts'
+import {
+  type Assignment,
+  digestOfFiles,
+  type HostFiles,
+  type HostOrder,
+  hostOrder,
+  orderedFiles,
+  orderPath,
+} from '../hosts/order.ts'
 import type { Plan } from '../plan/index.ts'
 import { changeRecord, readRecord } from '../records/vault-record.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
@@ -41,9 +49,17 @@ export interface DueOrder extends NewOrder {
 }
 
 /** Pure. */
-export function newOrder(open: OpenHub, host: string, assignment: Assignment, on: RolesOnHost, vault: HostVault): NewOrder {
+export function newOrder(
+  open: OpenHub,
+  host: string,
+  assignment: Assignment,
+  on: RolesOnHost,
+  vault: HostVault,
+): NewOrder {
   const { reader, page, writer, projects } = on
-  const roles = [reader, page ?? [], writer ?? [], projects].flat().map((one) => ({ name: one.name, short: shortRoleName(one) }))
+  const roles = [reader, page ?? [], writer ?? [], projects]
+    .flat()
+    .map((one) => ({ name: one.name, short: shortRoleName(one) }))
   const lookups = {
     folders: lookupFolders(open.hub, reader.purpose),
     listed: lookupsOf(open.hub, reader).flatMap(({ kind, id }) => (kind === 'option' ? { kind, id } : [])),
@@ -55,9 +71,15 @@ export function newOrder(open: OpenHub, host: string, assignment: Assignment, on
 }
 
 /** Returns undefined if the host needs a new invitation, because its role of Airflow is another now. Pure. */
-export function renewedOrder(open: OpenHub, host: string, stored: HostOrder, assignment: Assignment = stored.assignment): DueOrder | undefined {
+export function renewedOrder(
+  open: OpenHub,
+  host: string,
+  stored: HostOrder,
+  assignment: Assignment = stored.assignment,
+): DueOrder | undefined {
   const roles = rolesOnHost(open, assignment)
-  if (roles === undefined || roles.reader.name !== stored.roles[0]?.name || roles.reader.login !== undefined) return undefined
+  if (roles === undefined || roles.reader.name !== stored.roles[0]?.name || roles.reader.login !== undefined)
+    return undefined
   return { ...newOrder(open, host, assignment, roles, stored.vault), stored }
 }
 
@@ -67,12 +89,16 @@ export async function findDueOrders(session: OrderSession): Promise<DueOrder[]> 
   if (target.kind !== 'remote' || isConfined(target)) return []
   const names = await unlessDenied(() => listSecrets(client, hub.vault.mount, hostRecordsFolder(hub), signal))
   const logins = (names === 'hidden' ? [] : names).flatMap((name) => hostOfShortRole(`host.${name}`) ?? [])
-  const due = await mapBounded(logins.filter(({ purpose }) => purpose === 'airflow'), client.pace, async (login) => {
-    const { content: stored } = await readRecord(hostOrder(login.host), session)
-    const next = stored && renewedOrder(session, login.host, stored)
-    if (next === undefined || (next.order.release === stored?.release && !differs(next))) return []
-    return (await readPolicy(client, hostRoleName(hub, login), signal)) === undefined ? [] : next
-  })
+  const due = await mapBounded(
+    logins.filter(({ purpose }) => purpose === 'airflow'),
+    client.pace,
+    async (login) => {
+      const { content: stored } = await readRecord(hostOrder(login.host), session)
+      const next = stored && renewedOrder(session, login.host, stored)
+      if (next === undefined || (next.order.release === stored?.release && !differs(next))) return []
+      return (await readPolicy(client, hostRoleName(hub, login), signal)) === undefined ? [] : next
+    },
+  )
   return due.flat()
 }
 
@@ -92,10 +118,15 @@ export async function writeOrder(session: OrderSession, next: NewOrder | DueOrde
   if ('stored' in next && needsPolicy(order, next.stored))
     await writeHostPolicy(session, { purpose: 'airflow', host, ...order }, 'keep')
   const at = await serverTime(session.client, session.signal)
-  await changeRecord(orderedFiles(host), session, (stored) => (stored && digestOfFiles(stored) === order.digest ? undefined : files))
+  await changeRecord(orderedFiles(host), session, (stored) =>
+    stored && digestOfFiles(stored) === order.digest ? undefined : files,
+  )
   // Vault's clock has whole seconds.
   let written = at
-  await changeRecord(hostOrder(host), session, (stored) => ({ ...order, at: (written = Math.max(at, (stored?.at ?? 0) + 1)) }))
+  await changeRecord(hostOrder(host), session, (stored) => ({
+    ...order,
+    at: (written = Math.max(at, (stored?.at ?? 0) + 1)),
+  }))
   return written
 }
 
@@ -108,7 +139,11 @@ export async function withHostChanges(
   const { hub, client, signal } = session
   const all = await findDueOrders(session)
   const due = all.filter(isOwnRelease)
-  const hosts = (orders: readonly DueOrder[]): string => abridged(orders.map(({ host }) => host), 3)
+  const hosts = (orders: readonly DueOrder[]): string =>
+    abridged(
+      orders.map(({ host }) => host),
+      3,
+    )
   const others = all.filter((one) => !isOwnRelease(one))
   if (others.length > 0)
     warn(

@@ -83,7 +83,10 @@ function pathOf({ kind, address }: Change): string {
  * Finds the projects whose members can still reach an entry that they no longer should. A project's user policies are
  * written together, and that of `edit` names every path.
  */
-async function findExcessGrants(hub: Hub, { client, signal, isCheck }: WaitingOptions): Promise<Omit<Blocked, 'hint'>[]> {
+async function findExcessGrants(
+  hub: Hub,
+  { client, signal, isCheck }: WaitingOptions,
+): Promise<Omit<Blocked, 'hint'>[]> {
   const listed = await unlessDenied(() => listPolicies(client, signal))
   if (listed === 'hidden') return []
   const names = listed.filter((name) => name.startsWith(`${grantPolicy(hub, { role: 'edit' })}-`))
@@ -99,7 +102,11 @@ async function findExcessGrants(hub: Hub, { client, signal, isCheck }: WaitingOp
     const allowed = new Set(entriesIn(hub, text))
     const ids = entriesIn(hub, stored).flatMap((entry) => (allowed.has(entry) ? [] : entry.id))
     if (ids.length === 0) return []
-    return { kind: 'policy', address: addressOf('policy', name), text: `it still gives users access to ${abridged(ids, 3)}` }
+    return {
+      kind: 'policy',
+      address: addressOf('policy', name),
+      text: `it still gives users access to ${abridged(ids, 3)}`,
+    }
   })
   return found.flat()
 }

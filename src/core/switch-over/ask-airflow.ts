@@ -9,7 +9,14 @@ import { runProbe } from '../probe/run.ts'
 import { newSeal, type Seal } from '../probe/seal.ts'
 import { type OperationOptions, withStep } from '../runtime/observer.ts'
 import type { Workload } from '../workloads/workload.ts'
-import { type CurrentValue, type Gap, type Today, VALUE_SOURCES, type ValueName } from './compare.ts'
+import {
+  type CurrentValue,
+  type Gap,
+  type Today,
+  VALUE_SOURCES,
+  type ValueName,
+  withoutOtherReadings,
+} from './compare.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 
 export interface Question {
@@ -26,6 +33,7 @@ const VALUE = z.object({
   source: z.enum(VALUE_SOURCES),
   digests: z.record(z.string(), z.string()),
   sealed: z.string().optional(),
+  inTask: z.record(z.string(), z.string()).nullish(),
 })
 const END = z.object({ hasRows: z.boolean(), rowsError: z.string().optional(), error: z.string().optional() })
 const ROWS_MS = 60_000
@@ -59,7 +67,7 @@ export async function askForValues(
       hint: 'check that `airflow db check` works where the scheduler runs',
       isBlocking: isRunning && ends.some(({ rowsError }) => rowsError !== undefined),
     })
-  return { values, gaps: [...new Map(gaps.map((one) => [one.message, one])).values()] }
+  return { values: withoutOtherReadings(values), gaps: [...new Map(gaps.map((one) => [one.message, one])).values()] }
 }
 
 function ask(

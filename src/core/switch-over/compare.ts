@@ -36,6 +36,8 @@ export interface CurrentValue extends ValueName {
   readonly where: string
   /** Set if the variable is no longer in the files from which the process will start next. */
   readonly isDropped?: boolean | undefined
+  /** For the API server's environment: what a task would make of the same text. */
+  readonly inTask?: Digests | null | undefined
   /** The value as an entry's data. Only an import asks for it. */
   readonly data?: Sensitive<JsonObject> | undefined
 }
@@ -71,6 +73,18 @@ export function nameOf({ kind, id, service }: ValueName): string {
 /** A description is not a value, and not every source keeps it. */
 export function changedFields(a: Digests, b: Digests): string[] {
   return differingFields(a, b).filter((field) => field !== 'description')
+}
+
+/** Leaves out the API server's reading of a URI that tasks have too, because they never ask it for that connection. */
+export function withoutOtherReadings(values: readonly CurrentValue[]): CurrentValue[] {
+  const ofTasks = groupBy(
+    values.filter(({ inTask }) => !inTask),
+    nameOf,
+  )
+  return values.filter((one) => {
+    const { inTask } = one
+    return !inTask || !ofTasks.get(nameOf(one))?.some(({ digests }) => changedFields(digests, inTask).length === 0)
+  })
 }
 
 export function compareValues({ values, gaps }: Today, inVault: readonly VaultValue[]): Comparison {

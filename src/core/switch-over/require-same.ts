@@ -6,8 +6,8 @@ import { type Observer, warn } from '../runtime/observer.ts'
 import { type Comparison, nameOf, type ValueName } from './compare.ts'
 
 export interface SwitchOptions {
-  /** Connects Airflow even if values change or cannot be compared. Default false. */
-  readonly acceptVault?: boolean | undefined
+  /** The IDs and names that may change. `*` also accepts values that cannot be compared. Default: none. */
+  readonly acceptVault?: readonly string[] | undefined
   readonly observer: Observer
 }
 
@@ -27,12 +27,28 @@ const MAX_NAMES = 200
 
 export const listOf = (names: readonly ValueName[]): string => abridged(names.map(nameOf).toSorted(), MAX_NAMES)
 
+export function acceptsName(
+  names: readonly string[],
+  { kind, id }: { readonly kind: string; readonly id: string },
+): boolean {
+  return ['*', id, `${kind}:${id}`].some((one) => names.includes(one))
+}
+
 /** Returns a line that says what was found equal, if anything was. @throws {CommandError} */
 export function requireSameValues(
-  { changed, lost, added, same, gaps }: Comparison,
+  comparison: Comparison,
   { keep, accept, afterwards, code = 'values-would-change' }: Choices,
-  { acceptVault = false, observer }: SwitchOptions,
+  { acceptVault = [], observer }: SwitchOptions,
 ): string | undefined {
+  const { added, same, gaps } = comparison
+  const acceptsAll = acceptVault.includes('*')
+  const isNamed = (one: ValueName): boolean => !acceptsAll && acceptsName(acceptVault, one)
+  const [changed, lost] = [
+    comparison.changed.filter((one) => !isNamed(one)),
+    comparison.lost.filter((one) => !isNamed(one)),
+  ]
+  const named = [...comparison.changed, ...comparison.lost].filter(isNamed)
+  if (named.length > 0) warn(observer, `as --accept-vault says, Airflow loses its present ${listOf(named)}`)
   for (const { message, hint } of gaps) warn(observer, `not compared with Vault: ${message}`, hint)
   const effects = [
     ...(changed.length > 0 ? [`Vault has other values for ${listOf(changed)}`] : []),
@@ -43,9 +59,9 @@ export function requireSameValues(
   if (added.length > 0 && same + effects.length > 0 && !isUnknown)
     warn(observer, `Airflow will also get these from Vault, which it does not have today: ${listOf(added)}`)
   if (effects.length === 0 && !isUnknown)
-    return same === 0 ? undefined : `compared ${plural(same, 'value')} with Vault: none changes`
+    return same === 0 || named.length > 0 ? undefined : `compared ${plural(same, 'value')} with Vault: none changes`
   const why = effects.length > 0 ? effects.join('. ') : 'its present values could not be compared with Vault'
-  if (acceptVault) {
+  if (acceptsAll) {
     warn(observer, `connecting Airflow, as --accept-vault says: ${why}`)
     return undefined
   }

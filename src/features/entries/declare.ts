@@ -26,6 +26,7 @@ import { warn } from '../../core/runtime/observer.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { defaultProject } from '../../hub/default-project.ts'
 import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
+import { isDevelopment } from '../../hub/local-vault.ts'
 
 export interface DeclarationReview {
   readonly entries: readonly { readonly kind: Kind; readonly id: string; readonly project: string }[]
@@ -45,7 +46,7 @@ export interface EntriesDeclared extends DeclarationReview {
 }
 
 /**
- * Declares the named entries or, if `names` is empty, all entries that were created in the web UI.
+ * Declares the named entries or, if `names` is empty, those that a UI has created, or adopt has found on a host.
  * @throws {CommandError | ProblemsError | VaultError}
  */
 export function declareEntries(
@@ -62,7 +63,7 @@ export function declareEntries(
     const entries =
       names.length > 0
         ? []
-        : (await awaitingDeclaration(session))
+        : (await awaitingDeclaration(session, hub.target.kind === 'remote'))
             .map((one) => ({ ...one, project: one.project ?? project }))
             .filter((one) => (project ?? one.project) === one.project)
     for (const name of new Set(names)) {
@@ -80,7 +81,8 @@ export function declareEntries(
       entries.push({ ...entry, project: project ?? entry.project })
     }
     const isNew = entries.some(({ declared }) => declared === undefined)
-    const notes = (isNew ? others : []).map(
+    const isOwn = hub.target.kind === 'remote' && !isDevelopment(hub.environment)
+    const notes = (isNew && !isOwn ? others : []).map(
       (other) =>
         `environment ${other} will also need a value: run \`plenum promote --from ${hub.environment} --to ${other}\` to copy it`,
     )

@@ -23,7 +23,7 @@ import { ENV_NAME } from '../../hub/schema/schema.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { projectFor } from './add.ts'
 import { served } from './serve-added.ts'
-import { envVarName } from '../../hub/pages.ts'
+import { envVarName, envVarsNamed } from '../../hub/pages.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { WHOLE_URL } from '../../base/text/whole-url.ts'
 import { envVarIdChooser, externalLine } from '../../hub/env-var-entry.ts'
@@ -70,7 +70,7 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   if (content === undefined && entry.kind === 'connection') throw entryMissingError(session, entry)
   const value = typeof asked.value === 'function' ? await asked.value(`value of ${name}`, true) : asked.value
   const changes = new Map([[variable.field, value]])
-  const notes = listed === undefined ? notesOnNew(session, envVarName(edits.result().hub, variable)) : []
+  const notes = listed === undefined ? notesOnNew(session, edits, variable) : []
   if (listed === undefined && !setting && !as && looksLikeSetting(name, value))
     notes.push(
       'this looks like a setting, but Airflow masks its value wherever it appears in a log: to stop that, add `setting: true` to its line in plenum.yaml',
@@ -81,9 +81,16 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   return served(session, await changeFields(session, change, options))
 }
 
-function notesOnNew({ hub, environment }: Session, name: string): string[] {
-  return [...hub.environments.keys()].flatMap((other) =>
-    other === environment ? [] : `${other} needs its own value: run ${plenum(`set ${name}`, other)}`,
+function notesOnNew(session: Session, edits: FileEdits, variable: NamedEnvVar): string[] {
+  const name = envVarName(edits.result().hub, variable)
+  if (variable.entry.override?.isOnlyHere)
+    return [`only ${session.environment} gets ${name}, until you set it in another environment`]
+  const hadIt = (other: string): boolean =>
+    envVarsNamed(new FileEdits(session).elsewhere().get(other) ?? session.hub, name).length > 0
+  return [...session.hub.environments.keys()].flatMap((other) =>
+    other === session.environment || hadIt(other)
+      ? []
+      : `${other} needs its own value: run ${plenum(`set ${name}`, other)}`,
   )
 }
 

@@ -101,7 +101,11 @@ async function planInvitation(open: OpenHub, { host, lifetimeMs, variables, obse
 
 function rolesOfService(open: OpenHub): ReturnType<typeof monitorRole>[] {
   const { hub, target } = open
-  return [monitorRole(open), rotateRole(hub), ...(target.maintenance?.backup === undefined ? [] : [backupTimerRole(hub)])]
+  return [
+    monitorRole(open),
+    rotateRole(hub),
+    ...(target.maintenance?.backup === undefined ? [] : [backupTimerRole(hub)]),
+  ]
 }
 
 /**

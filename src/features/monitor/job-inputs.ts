@@ -11,9 +11,17 @@ import { UNSEAL_FOLDER_VARIABLE } from '../../hub/access/job-account.ts'
 import type { JobInputs } from './model/jobs.ts'
 
 /** The files that `plenum monitor join` adds to the service's copy of the hub. */
-export function serviceFiles(hubFolder: string): Readonly<Record<'login' | 'ca' | 'seal' | 'shares' | 'sentAt', string>> {
+export function serviceFiles(
+  hubFolder: string,
+): Readonly<Record<'login' | 'ca' | 'seal' | 'shares' | 'sentAt', string>> {
   const at = (name: string): string => join(runPath(hubFolder), name)
-  return { login: hostLoginFile(hubFolder), ca: at('ca.pem'), seal: at('seal'), shares: at('unseal.shares'), sentAt: at('sent-at') }
+  return {
+    login: hostLoginFile(hubFolder),
+    ca: at('ca.pem'),
+    seal: at('seal'),
+    shares: at('unseal.shares'),
+    sentAt: at('sent-at'),
+  }
 }
 
 /** Returns the keys for restore tests that a pod has. The kubelet adds them whenever their Secret is created. */

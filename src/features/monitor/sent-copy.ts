@@ -34,7 +34,11 @@ const SENT: VaultRecord<(HubCopy & { readonly at: number; readonly installed: st
 export async function copyOfHub(open: OpenHub, observer: Observer): Promise<HubCopy> {
   const files = [...(await filesOfService(open, observer))]
   return {
-    files: files.map(([path, file]) => ({ path, text: readStoredFile(file).toString(), isProgram: isExecutable(file) })),
+    files: files.map(([path, file]) => ({
+      path,
+      text: readStoredFile(file).toString(),
+      isProgram: isExecutable(file),
+    })),
     hubFile: relative(open.hub.folder, open.hub.file),
   }
 }
@@ -65,7 +69,8 @@ export async function followSentCopy(session: Session): Promise<string | undefin
   const { sentAt } = serviceFiles(folder)
   const read = await unlessDenied(() => readRecord(SENT, session))
   const sent = read === 'hidden' ? undefined : read.content
-  if (sent === undefined || sent.installed !== installedOf(session) || sent.at <= Number(readStoredText(sentAt) ?? 0)) return undefined
+  if (sent === undefined || sent.installed !== installedOf(session) || sent.at <= Number(readStoredText(sentAt) ?? 0))
+    return undefined
   const earlier = sent.files.map(({ path }) => {
     const file = join(folder, path)
     return { path, text: readStoredText(file), isProgram: existsSync(file) && isExecutable(file) }
@@ -82,7 +87,10 @@ export async function followSentCopy(session: Session): Promise<string | undefin
   return outcome
 }
 
-function writeFiles(folder: string, files: readonly { path: string; text: string | undefined; isProgram: boolean }[]): void {
+function writeFiles(
+  folder: string,
+  files: readonly { path: string; text: string | undefined; isProgram: boolean }[],
+): void {
   for (const { path, text, isProgram } of files) {
     const file = join(folder, path)
     if (text === undefined) rmSync(file, { force: true })

@@ -51,7 +51,9 @@ export class Webhook {
     const lines = [...(this.#isGreeted ? [] : ['the monitor has started']), ...noticeLines(notices)]
     if (lines.length === 0 || this.#isSending) return
     this.#isSending = true
-    const error = await this.#post([`Plenum, ${this.#heading}:`, ...lines], signal).finally(() => (this.#isSending = false))
+    const error = await this.#post([`Plenum, ${this.#heading}:`, ...lines], signal).finally(
+      () => (this.#isSending = false),
+    )
     this.#result = resultAfter(this.#result, error, Date.now())
     if (error !== undefined) return
     this.#isGreeted = true

@@ -1,2 +1,3 @@
 /** The parts of `promote` that other features use. */
 export { promote } from './promote.ts'
+export { onlyInSource } from './only-there.ts'

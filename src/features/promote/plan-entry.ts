@@ -21,6 +21,7 @@ import { addressOfEntry, newestData, pathIn, type Side } from './side.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/formats/metadata-limits.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { envNameOf } from '../../hub/env-var-entry.ts'
+import { isOnlyHere } from './only-there.ts'
 
 /** One line of the promotion plan. Contains no values. */
 export interface PromotionStep {
@@ -144,6 +145,7 @@ function promotionSkipReason(
   ] as const) {
     const override = entry?.declared?.override
     if (hub.leftOut?.has(addressOfEntry(target)) === true) return `excluded by the overrides for ${environment}`
+    if (entry?.declared && isOnlyHere(entry.declared)) return `only ${environment} has it: name it to copy it`
     if (override !== undefined && override.parts === undefined) return `set by the overrides for ${environment}`
   }
   if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`

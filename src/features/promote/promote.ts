@@ -6,7 +6,7 @@
  */
 import { nearestWord } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf } from '../../hub/index.ts'
+import { accessOf, type DeclaredEntry } from '../../hub/index.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -40,6 +40,8 @@ import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withS
 import { plenum } from '../../base/findings/command-line.ts'
 import { requireSplit } from '../../core/apply/unsplit.ts'
 import { isEnvVarEntry, isPointer } from '../../hub/env-var-entry.ts'
+import { isOnlyHere } from './only-there.ts'
+import { entriesWithId } from '../../hub/pages.ts'
 
 export interface PromoteOptions extends SideOptions {
   /** The entries and environment variables to promote, each as an id or as `variable:id`. Defaults to all entries. */
@@ -95,16 +97,19 @@ export async function promote(from: OpenHub, to: OpenHub, options: PromoteOption
   const { project, dryRun = false, exact = false } = options
   if (project !== undefined) requireProject(to.hub, project)
   const how = { ...options, all: [from, to] }
-  const seen = (side: Side): Side => (exact ? withoutOverrideMarks(side) : side)
+  // An entry that only some environments declare has no value of their own in plenum.yaml.
+  const isInBoth = (one: DeclaredEntry): boolean =>
+    isOnlyHere(one) && [from, to].every(({ hub }) => entriesWithId(hub, one.id).some(({ kind }) => kind === one.kind))
+  const seen = (side: Side): Side => withoutOverrideMarks(side, (one) => exact || isInBoth(one))
   return withSide(from, { ...how, readOnly: true }, (source) =>
     withSide(to, { ...how, readOnly: dryRun }, (target) => promoteBetween(seen(source), seen(target), options)),
   )
 }
 
 /** Each entry keeps what its override declares, but no longer counts as its environment's own. */
-function withoutOverrideMarks(side: Side): Side {
+function withoutOverrideMarks(side: Side, isChosen: (declared: DeclaredEntry) => boolean): Side {
   const entries = [...side.entries].map(([path, entry]): [string, Entry] => {
-    if (entry.declared === undefined) return [path, entry]
+    if (entry.declared === undefined || !isChosen(entry.declared)) return [path, entry]
     const { override: _, ...declared } = entry.declared
     return [path, { ...entry, declared }]
   })

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
+import { parse } from 'yaml'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { flattenData, loadHub } from '../../hub/index.ts'
-import { suggestDeclaration, whyNoRule } from './declaration.ts'
+import { suggestDeclaration, whyNoRule, withSuggestion } from './declaration.ts'
 
 function declare(kind: string, lines: readonly string[]) {
   const head =
@@ -64,7 +65,9 @@ it.each([
   (kind, sharing, data, by, field) => {
     const declared = declare(kind, [`one: { external: true${sharing} }`])
     const fields = flattenData(kind, sensitive(data))
-    const { isWhole, lines } = suggestDeclaration({ ...declared, declared }, fields)
+    const suggestion = suggestDeclaration({ ...declared, declared }, fields, '90d')
+    const written = withSuggestion(declared, parse(`{ external: true${sharing} }`), suggestion)
+    const [{ isWhole }, lines] = [suggestion, [`one: ${JSON.stringify(written)}`]]
     const now = declare(kind, lines)
     expect([isWhole, now.id, now.sharedWith, now.test]).toEqual([true, declared.id, declared.sharedWith, declared.test])
     expect([now.rotate.by, now.rotate.fields ?? now.rotate.field]).toEqual([by, field])
@@ -74,13 +77,13 @@ it.each([
 )
 
 it.each([
-  ['{ generate: {} }', []],
-  ['{ env: PASSWORD }', ['password: { prompt: password }']],
+  ['{ generate: {} }', {}],
+  ['{ env: PASSWORD }', { password: { prompt: 'password' } }],
 ])('suggests only the necessary changes if the password is %s', (source, more) => {
   const declared = declare('connection', [`one: { conn_type: postgres, password: ${source} }`])
-  expect(suggestDeclaration({ ...declared, declared }, flattenData('connection', sensitive(DATABASE)))).toEqual({
+  expect(suggestDeclaration({ ...declared, declared }, flattenData('connection', sensitive(DATABASE)), '90d')).toEqual({
     isWhole: false,
-    lines: [...more, 'rotate: { every: 90d, by: postgres }'],
+    keys: { ...more, rotate: { every: '90d', by: 'postgres' } },
   })
 })
 

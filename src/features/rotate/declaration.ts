@@ -1,35 +1,37 @@
 /**
- * Suggests the lines to add to plenum.yaml so that an entry can be rotated. Pure.
+ * Works out the declaration with which an entry can be rotated. Pure.
  *
  * Fields are declared as `prompt`, which keeps each environment's current value in Vault. `conn_type` and `port` do not
  * support `prompt`, so their values are written out.
  *
- * Invariant: the lines contain no other field's value.
+ * Invariant: it contains no other field's value.
  */
 import { storedName } from '../../airflow/credential-fields.ts'
 import { isKeyAsLogin } from '../../airflow/detect/index.ts'
 import { credentialFields, formOf, isSecretField } from '../../airflow/index.ts'
 import { usesSnowflakePassword } from '../../airflow/snowflake.ts'
-import { visible } from '../../base/sensitive/index.ts'
+import { visible, type Json } from '../../base/sensitive/index.ts'
 import type { Values } from '../../core/entries/content.ts'
 import { type DeclaredEntry, type RotationRule, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
 import { isKeptInVault, SNOWFLAKE_KEY } from '../../hub/rotation-methods.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { envNameOf } from '../../hub/env-var-entry.ts'
+import { envNameOf, isEnvVarEntry } from '../../hub/env-var-entry.ts'
+import { isMapping, type Mapping } from '../../hub/value.ts'
+import { DELIVERY_KEYS } from '../../hub/schema/env-vars-schema.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id'> & { readonly declared?: DeclaredEntry | undefined }
 
 interface SuggestedRule {
   readonly by: RotationRule['by']
-  /** As YAML. Undefined if the default is right. */
-  readonly field?: string | undefined
+  /** Undefined if the default is right. */
+  readonly field?: string | string[] | undefined
   readonly changing: readonly string[]
 }
 
 export interface Suggestion {
-  /** Whether the lines replace the whole declaration. If false, they are added to the existing declaration. */
+  /** Whether `keys` replace the whole declaration. If false, they are merged into it. */
   readonly isWhole: boolean
-  readonly lines: readonly string[]
+  readonly keys: Mapping
 }
 
 /** Returns advice for an entry that no rule can rotate. */
@@ -46,34 +48,49 @@ export function whyNoRule({ kind, id, declared }: Named, fields: Values): string
   return hasSecret ? undefined : 'it stores no secret, so there is nothing to rotate'
 }
 
-export function suggestDeclaration(entry: Named, fields: Values): Suggestion {
+export function suggestDeclaration(entry: Named, fields: Values, every: string): Suggestion {
   const { kind, id, declared } = entry
   const type = kind === 'connection' ? typeIn(fields) : 'generic'
   const port = kind === 'connection' ? Number(fields.get('port')?.reveal()) : undefined
   const { by, field, changing } = kind === 'connection' ? connectionRule(type, fields) : valueRule(entry, fields)
-  const rule = `rotate: { every: 90d, by: ${by}${field === undefined ? '' : `, field: ${field}`} }`
+  const rotate = { every, by, ...(field !== undefined && { field }) }
   const names = [...fields.keys()].filter((name) => kind !== 'connection' || !['conn_type', 'port'].includes(name))
   const decided = changing.filter((name) => declared === undefined || !isKeptInVault(declared, name))
   const variable = envNameOf(entry)
   if (variable !== undefined)
-    return {
-      isWhole: false,
-      lines: [...(decided.length > 0 ? [`prompt: ${variable}  # in place of its present source`] : []), rule],
-    }
+    return decided.length === 0
+      ? { isWhole: false, keys: { rotate } }
+      : { isWhole: true, keys: { prompt: variable, rotate } }
   const hasFields = declared?.external === false && !declared.fields.has(URI_FIELD)
   if (hasFields && (decided.length === 0 || kind !== 'variable'))
-    return { isWhole: false, lines: [...prompts(decided.map(splitFieldPath)), rule] }
+    return { isWhole: false, keys: { ...prompts(decided.map(splitFieldPath)), rotate } }
   const own =
     kind === 'variable'
-      ? [`prompt: ${scalar(id)}`]
-      : [
-          ...(kind === 'connection' ? [`conn_type: ${scalar(type)}`] : []),
-          ...(port ? [`port: ${port}`] : []),
+      ? { prompt: id }
+      : {
+          ...(kind === 'connection' && { conn_type: type }),
+          ...(port && { port }),
           ...prompts([...new Set([...names, ...changing])].map(splitFieldPath), ` of ${id}`),
-        ]
-  const test = declared?.test === undefined ? [] : [`test: ${JSON.stringify(declared.test)}`]
-  const name = kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
-  return { isWhole: true, lines: [`${scalar(name)}:`, ...indented([...own, ...sharing(declared), ...test, rule])] }
+        }
+  return { isWhole: true, keys: { ...own, rotate } }
+}
+
+/** What a whole new declaration keeps of the old one: who gets the entry, and how it is tested. */
+const KEPT = ['shared', 'share_with', 'test']
+
+/** Returns what to write in place of `written`. */
+export function withSuggestion(entry: Named, written: Json | undefined, { isWhole, keys }: Suggestion): Mapping {
+  const kept = isEnvVarEntry(entry) ? DELIVERY_KEYS : entry.kind === 'secret' ? [] : KEPT
+  const before = Object.entries(isMapping(written) ? written : {}).filter(([key]) => !isWhole || kept.includes(key))
+  return merged(Object.fromEntries(before), keys)
+}
+
+function merged(before: Mapping, keys: Mapping): Mapping {
+  const all = Object.entries(keys).map(([key, value]) => {
+    const old = before[key]
+    return [key, isMapping(value) && isMapping(old) && !('prompt' in value) ? merged(old, value) : value]
+  })
+  return { ...before, ...Object.fromEntries(all) }
 }
 
 function connectionRule(type: string, fields: Values): SuggestedRule {
@@ -85,8 +102,7 @@ function connectionRule(type: string, fields: Values): SuggestedRule {
   })
   const main = changing.find((name) => name.endsWith('.private_key')) ?? changing[0] ?? 'password'
   const isKey = storedName(formOf(type).key?.field, changing) !== undefined
-  if (type === 'snowflake' && isKey)
-    return { by: type, field: main === SNOWFLAKE_KEY ? undefined : scalar(main), changing }
+  if (type === 'snowflake' && isKey) return { by: type, field: main === SNOWFLAKE_KEY ? undefined : main, changing }
   if (usesSnowflakePassword(type, names, (name) => fields.get(name)?.map(String).reveal()))
     return { by: 'snowflake', changing }
   if (changing.join() === 'password' && isKeyAsLogin(type, fields.get('login')?.map(String).reveal() ?? ''))
@@ -112,30 +128,15 @@ function typeIn(fields: Values): string {
   return typeof stored === 'string' && /^[a-z]\w*(?:\+\w+)?$/i.test(stored) ? stored : 'generic'
 }
 
-function listed(names: readonly string[]): string {
-  const text = names.map(scalar).join(', ')
-  return names.length === 1 ? text : `[${text}]`
+function listed(names: readonly string[]): string | string[] {
+  return names.length === 1 ? names.join() : [...names]
 }
 
-function prompts(paths: readonly (readonly string[])[], of = ''): string[] {
-  return [...new Set(paths.map(([key = '']) => key))].flatMap((key) => {
-    const below = paths.flatMap(([first, ...rest]) => (first === key && rest.length > 0 ? [rest] : []))
-    return below.length === 0
-      ? `${scalar(key)}: { prompt: ${scalar(key + of)} }`
-      : [`${scalar(key)}:`, ...indented(prompts(below, of))]
-  })
-}
-
-function sharing(declared: DeclaredEntry | undefined): string[] {
-  const { sharedWith } = declared ?? {}
-  if (sharedWith === undefined) return []
-  return [sharedWith === 'all' ? 'shared: true' : `share_with: [${sharedWith.map(scalar).join(', ')}]`]
-}
-
-function indented(lines: readonly string[]): string[] {
-  return lines.map((line) => `  ${line}`)
-}
-
-function scalar(text: string): string {
-  return /^(?!(?:true|false|null|yes|no|on|off|y|n)$)[a-z_][\w.+-]*$/i.test(text) ? text : JSON.stringify(text)
+function prompts(paths: readonly (readonly string[])[], of = ''): Mapping {
+  return Object.fromEntries(
+    [...new Set(paths.map(([key = '']) => key))].map((key) => {
+      const below = paths.flatMap(([first, ...rest]) => (first === key && rest.length > 0 ? [rest] : []))
+      return [key, below.length === 0 ? { prompt: key + of } : prompts(below, of)]
+    }),
+  )
 }

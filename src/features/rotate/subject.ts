@@ -1,17 +1,8 @@
 /** Reads the entry being rotated from Vault, extracts its credential, picks its `Rotator`, and writes its new value. */
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
-import { shown } from '../../core/runtime/open-hub.ts'
-import {
-  decidingPath,
-  fieldsOf,
-  mergeMarks,
-  overridePath,
-  type RotationRule,
-  textOf,
-  writtenVersion,
-} from '../../hub/index.ts'
-import { sensitive, visible } from '../../base/sensitive/index.ts'
+import { fieldsOf, mergeMarks, type RotationRule, textOf, writtenVersion } from '../../hub/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
 import { type Changes, type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
@@ -24,7 +15,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { findDatabaseRelay } from '../../core/workloads/database-relay.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
-import { suggestDeclaration, whyNoRule } from './declaration.ts'
+import { whyNoRule } from './declaration.ts'
 import { type Written, type Change, type Credential } from '../../core/rotation/record.ts'
 import { type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
 import { isServiceCopy } from '../../core/runtime/service-copy.ts'
@@ -72,39 +63,19 @@ export function isTestedByHand(subject: Subject): boolean {
 export async function ruleOf(session: Session, entry: Entry): Promise<RotationRule> {
   const { declared } = entry
   if (declared?.rotate !== undefined) return declared.rotate
+  await rotatableFields(session, entry)
+  throw noRule(entry, `run ${plenum(`rotate ${nameOf(session, entry)} --every 90d`)} to write one`)
+}
+
+const noRule = (entry: Entry, hint: string): CommandError =>
+  new CommandError('rotation-no-rule', `${titleOf(entry)} has no rotation rule`, { hint })
+
+/** @throws {CommandError | VaultError} if no rule can rotate the entry */
+export async function rotatableFields(session: Session, entry: Entry): Promise<Content['fields']> {
   const { fields } = await readWhole(session, entry)
-  const noRule = (hint: string) =>
-    new CommandError('rotation-no-rule', `${titleOf(entry)} has no rotation rule`, { hint })
   const instead = whyNoRule(entry, fields)
-  if (instead !== undefined) throw noRule(instead)
-  const { isWhole, lines } = suggestDeclaration(entry, fields)
-  const { hub, environment } = session
-  const hasOthers = hub.environments.size > 1
-  // The lines have this environment's port and fields, which would replace those of the other environments.
-  const needsOverride = hasOthers && isWhole && declared?.external === true
-  const place =
-    declared && (needsOverride ? overridePath(hub, declared, environment) : decidingPath(hub, declared, 'rotate'))
-  const where = place && `${place.keys.join('.')} in ${shown(place.file)}`
-  const action =
-    where === undefined
-      ? `declare the entry in a project, under ${entry.kind}s:`
-      : isWhole
-        ? `${needsOverride ? 'add or replace' : 'replace'} ${where} with:`
-        : `set these keys of ${where}:`
-  const hint = [
-    action,
-    ...lines.map((line) => `  ${line}`),
-    `then run ${plenum('apply')} and repeat this command; \`prompt\` fields keep their current values in Vault`,
-    ...(isWhole
-      ? ['a clone with an empty Vault asks for each `prompt` field, so write out those that are not secret']
-      : []),
-    ...(hasOthers && !needsOverride
-      ? [
-          `other environments may have different fields or ports: check ${plenum('plan', 'NAME')} before you apply to them`,
-        ]
-      : []),
-  ]
-  throw noRule(hint.map(visible).join('\n'))
+  if (instead !== undefined) throw noRule(entry, instead)
+  return fields
 }
 
 /**

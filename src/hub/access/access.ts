@@ -357,5 +357,11 @@ function layoutRules(hub: Hub): PolicyRule[] {
 }
 
 function rulesOfCi(hub: Hub, mounts: readonly string[]): PolicyRule[] {
-  return [...ciRules(hub), ...platformRoleRules(hub, mounts, 'read'), ...ciCatalogRules(hub), ...hostRecordRules(hub), ...revokedRules(hub)]
+  return [
+    ...ciRules(hub),
+    ...platformRoleRules(hub, mounts, 'read'),
+    ...ciCatalogRules(hub),
+    ...hostRecordRules(hub),
+    ...revokedRules(hub),
+  ]
 }

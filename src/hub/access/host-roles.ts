@@ -64,7 +64,9 @@ export function inviteCommand({ purpose, host, environment, roles }: HostName & 
     maintenance: 'monitor invite',
     ci: `credentials invite ${roles?.[0]?.short ?? 'ci'}`,
   }[purpose]
-  const projects = (roles ?? []).flatMap(({ short }) => (short.startsWith('project-') ? ` --${short.replace('-', ' ')}` : []))
+  const projects = (roles ?? []).flatMap(({ short }) =>
+    short.startsWith('project-') ? ` --${short.replace('-', ' ')}` : [],
+  )
   return `${commandLine(command, environment)} --host ${host}${projects.join('')}`
 }
 
@@ -89,5 +91,8 @@ export function hostRecordRules(hub: Hub): PolicyRule[] {
 
 export function hostExpiryRules(hub: Hub): PolicyRule[] {
   const why = "when hosts' logins expire, and what hosts report"
-  return [{ path: { startingWith: `${ROLES}/${namePrefix(hub)}host.` }, capabilities: ['list'], why }, ...hostRecordRules(hub)]
+  return [
+    { path: { startingWith: `${ROLES}/${namePrefix(hub)}host.` }, capabilities: ['list'], why },
+    ...hostRecordRules(hub),
+  ]
 }

@@ -308,7 +308,11 @@ export function ciCatalogRules(hub: Hub): PolicyRule[] {
   const { mount } = hub.vault
   const folder = catalogFolder(hub.name)
   return [
-    { path: { below: `${mount}/data/${folder}` }, capabilities: ['create', 'read', 'update', 'delete'], why: 'catalogs' },
+    {
+      path: { below: `${mount}/data/${folder}` },
+      capabilities: ['create', 'read', 'update', 'delete'],
+      why: 'catalogs',
+    },
     { path: { below: `${mount}/metadata/${folder}` }, capabilities: ['list'], why: 'names of catalogs' },
   ]
 }

@@ -6,7 +6,7 @@ import type { DeclaredEntry, Hub, YamlLocation } from '../hub.ts'
 import { isOverridden } from '../override-merge.ts'
 import { overridesLocation } from '../overrides.ts'
 import { isMapping, valueAt } from '../value.ts'
-import { envNameOf, isEnvVarEntry } from '../env-var-entry.ts'
+import { envNameOf, isEnvVarEntry, ownEnvVar } from '../env-var-entry.ts'
 import { entriesWithId } from '../pages.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
@@ -18,7 +18,11 @@ export function declarationPath(hub: Hub, entry: Named): YamlLocation {
 
 /** Returns the location where an environment variable is, or would be, listed. */
 export function envVarPath(hub: Hub, project: string, name: string): YamlLocation {
-  return pathInProject(hub, project, ['env_vars', name])
+  const keys = ['env_vars', name]
+  const { override } = hub.entries.find((one) => one.project === project && ownEnvVar(one)?.name === name) ?? {}
+  return override?.isOnlyHere
+    ? pathInOverrides(hub, override.environment, project, keys)
+    : pathInProject(hub, project, keys)
 }
 
 /** Returns the location where the entry's ID is, or would be, recorded as a former ID. */
@@ -26,7 +30,7 @@ export function renamePath(hub: Hub, entry: Named): YamlLocation {
   return pathInProject(hub, entry.project, ['renamed', ...keysInProject(entry)])
 }
 
-function pathInProject(hub: Hub, project: string, keys: readonly string[]): YamlLocation {
+export function pathInProject(hub: Hub, project: string, keys: readonly string[]): YamlLocation {
   const own = hub.projects.find(({ name }) => name === project)?.file
   return own === undefined ? { file: hub.file, keys: ['projects', project, ...keys] } : { file: own, keys }
 }
@@ -38,8 +42,17 @@ export function overridePaths(hub: Hub, entry: Named): Map<string, YamlLocation>
 
 /** Returns where an environment's override of the entry belongs, even if it has no overrides yet. */
 export function overridePath(hub: Hub, entry: Named, environment: string): YamlLocation {
+  return pathInOverrides(hub, environment, entry.project, keysIn(hub, entry))
+}
+
+export function pathInOverrides(
+  hub: Hub,
+  environment: string,
+  project: string,
+  below: readonly string[],
+): YamlLocation {
   const { file, keys } = hub.overrides?.get(environment) ?? overridesLocation(hub.file, environment, undefined)
-  return { file, keys: [...keys, entry.project, ...keysIn(hub, entry)] }
+  return { file, keys: [...keys, project, ...below] }
 }
 
 /**

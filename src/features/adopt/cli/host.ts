@@ -3,7 +3,6 @@ import { usageError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { silent } from '../../../core/runtime/observer.ts'
-import { shown } from '../../../core/runtime/open-hub.ts'
 import { nameOf } from '../../../core/switch-over/compare.ts'
 import { answerText, parseQuestion } from '../../../core/switch-over/exchange.ts'
 import { listOf } from '../../../core/switch-over/require-same.ts'
@@ -19,6 +18,7 @@ import { someOf } from '../model/step.ts'
 import { askAboutWrites, howToAllowWrites } from './offer-writes.ts'
 import { showNeededLines } from './old-copies.ts'
 import type { AdoptFlags } from './options.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, screen: Screen): Promise<number> {
   const { environment, overwrite = false, yes = false, dryRun = false } = options
@@ -38,7 +38,7 @@ export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, 
   const adoption = await withPassingLogin({ ...options, hub: clone.project.folder }, screen, () =>
     interruptible((signal) => adoptHost(clone, { ...options, approve, observer: screen, signal })),
   )
-  const { status, lines, left, added, replaced } = adoption
+  const { status, undeclared, left, added, replaced } = adoption
   const { changed, lost, gaps } = adoption.comparison
   const adopted = changed.length + lost.length === 0 && !gaps.some(({ isBlocking }) => isBlocking)
   screen.document({
@@ -51,7 +51,7 @@ export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, 
     differing: [...changed, ...lost].map(nameOf),
     missing: adoption.missing.map(nameOf),
     notCompared: gaps.map(({ message }) => message),
-    lines: lines?.text ?? null,
+    undeclared,
   })
   if (status === 'declined') {
     screen.say('Nothing was changed.')
@@ -61,12 +61,12 @@ export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, 
   for (const { name, why } of left) screen.warn(`${nameOf(name)} was not copied: ${why}`)
   if (adoption.rows.length > 0)
     screen.say(visible(`These stay in Airflow's database, and keep working: ${someOf(adoption.rows.map(nameOf))}`))
-  if (lines !== undefined) {
+  if (undeclared.length > 0)
     screen.say(
-      `\nOnly ${environment} has these entries. On your own machine, add them to ${shown(lines.file)} and commit:`,
+      visible(
+        `Only ${environment} has ${someOf(undeclared)}. On your own machine, run ${plenum('declare', environment)} and commit.`,
+      ),
     )
-    screen.print(lines.text)
-  }
   if (status === 'planned') return 3
   showOutcome(adoption, adopted, options, screen)
   if (adopted && adoption.mayWrite) await offerWrites(clone, options, screen)
@@ -90,7 +90,7 @@ function showChanges({ added, replaced }: HostChanges, screen: Screen): void {
 }
 
 function showOutcome(
-  { added, replaced, left, places, missing, envLines, comparison }: HostAdoption,
+  { added, replaced, left, places, missing, envLines, comparison, invite }: HostAdoption,
   adopted: boolean,
   { environment, overwrite }: AdoptFlags,
   screen: Screen,
@@ -108,7 +108,7 @@ function showOutcome(
     showNeededLines(envLines, screen)
     if (missing.length > 0) screen.say(`plenum.yaml also declares ${listOf(missing)}, which this host does not have.`)
     screen.say(
-      `Next: ${missing.length > 0 ? `promote or set those, or leave them out of ${environment}, then ` : ''}connect this host (docs/operate/switch-over.md).`,
+      `Next: ${missing.length > 0 ? `promote or set those, or leave them out of ${environment}, then ` : ''}run \`${invite}\` on your own machine, and pipe it to \`plenum credentials join\` here (docs/operate/switch-over.md).`,
     )
   } else if (differing.length === 0) screen.sayAlways('Not adopted: Airflow could not be asked for all of its values.')
   else {

@@ -1,7 +1,7 @@
 /** The options of `plenum adopt`. */
 import { InvalidArgumentError } from 'commander'
 import type { Flags } from '../../../terminal/globals.ts'
-import { KUBECTL, RELEASE } from '../../../terminal/shared-options.ts'
+import { KUBECTL, RELEASE, ACCEPT_VAULT } from '../../../terminal/shared-options.ts'
 import type { AdoptStep } from '../survey/survey.ts'
 
 const STEPS = ['secrets', 'database', 'wiring', 'code', 'proof'] as const
@@ -46,7 +46,10 @@ export const ADOPT_OPTIONS = {
   },
   '--prefer <source>': 'the source to use when two sources have different values',
   '--overwrite': { help: "overwrite values in Vault that differ from the project's", conflicts: ['acceptVault'] },
-  '--accept-vault': 'for a chart: connect the pods even if they then get other values (not implied by --yes)',
+  '--accept-vault [names]': {
+    ...ACCEPT_VAULT['--accept-vault [names]'],
+    help: 'for a chart: connect the pods even if they then get other values: all, or these, separated by commas',
+  },
   '--remove-rows':
     'delete the old rows also with an external Vault, or before Airflow 3.3; recreates running compose services (not implied by --yes)',
   '--remove-old':

@@ -31,10 +31,12 @@ import { teamsOf } from '../model/teams.ts'
 import type { Project } from '../project/project.ts'
 import { type EnvLines, envLinesOf } from './env-lines.ts'
 import { findToday } from './find-today.ts'
-import { entriesOf, keptValues, type LeftValue, type Write } from './model/kept-values.ts'
-import { type Lines, overrideLines } from './model/override-lines.ts'
+import { keptValues, type LeftValue, type Write } from './model/kept-values.ts'
 import { systemdAirflow, type Unconnected } from './recognise.ts'
 import { planWrites, type Session, writeValues } from './write-values.ts'
+import { inviteCommand } from '../../../hub/access/host-roles.ts'
+import { hostname } from 'node:os'
+import { containerEnvsOf } from '../../../hub/env-vars.ts'
 
 export interface HostOptions extends EnvironmentOptions, OperationOptions {
   readonly except?: readonly string[] | undefined
@@ -56,7 +58,9 @@ export interface HostAdoption extends HostChanges {
   /** The rows that stay in Airflow's database by design. */
   readonly rows: readonly ValueName[]
   /** What to add to the tracked files, for the entries that only this environment has. */
-  readonly lines: Lines | undefined
+  readonly undeclared: readonly string[]
+  /** The command that invites this host. */
+  readonly invite: string
   /** The declared names that Vault has no value for, and that the host does not have either. */
   readonly missing: readonly ValueName[]
   readonly envLines: readonly EnvLines[]
@@ -128,8 +132,16 @@ export async function adoptHost(clone: Unconnected, options: HostOptions): Promi
       places: [...new Set(today.values.map((one) => one.where))],
       left,
       rows: kept.rows,
-      lines: overrideLines(open.hub, environment, entriesOf(fresh.writes.filter(isWritten))),
+      undeclared: fresh.writes.filter(isWritten).map(({ name }) => nameOf(name)),
       missing: after.filter((one) => one.digests === undefined && !onHost.has(nameOf(one))),
+      invite: inviteCommand({
+        purpose: 'airflow',
+        host: hostname().toLowerCase(),
+        environment,
+        roles: [...new Set(containerEnvsOf(open.hub).map((one) => one.project))].map((name) => ({
+          short: `project-${name}`,
+        })),
+      }),
       envLines: envLinesOf(project, after, except),
       mayWrite: isWritingUndecided(open),
       comparison: compareValues(today, after),

@@ -41,11 +41,12 @@ import { objectOfName } from '../../../sources/dags/index.ts'
 import { choosePackage, NO_PACKAGE, type PackageChoice } from '../chart/choose-package.ts'
 import { planKeys } from '../chart/move-keys.ts'
 import { commandLine } from '../../../base/findings/command-line.ts'
+import { acceptsName } from '../../../core/switch-over/require-same.ts'
 
 export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOptions {
   readonly overwrite?: boolean | undefined
   /** For a chart: the entries that Vault already has stay as they are, even if the pods have other values today. */
-  readonly acceptVault?: boolean | undefined
+  readonly acceptVault?: readonly string[] | undefined
   /** Deletes the replaced rows even where adopt does not do that by itself (`rows.ts`). */
   readonly removeRows?: boolean | undefined
 }
@@ -167,11 +168,12 @@ async function attempt(
   // another environment.
   const isWired = first.connection !== undefined || wiresChart || (wasWired && (release === undefined || !wires))
   const moves = isWired && takesValues
-  const accepted = new Set(
-    wiresChart && options.acceptVault === true ? [...stores.vault.keys()].map((key) => key.toLowerCase()) : [],
+  const { acceptVault = [] } = options
+  const inVault = new Set(
+    wiresChart && acceptVault.length > 0 ? [...stores.vault.keys()].map((key) => key.toLowerCase()) : [],
   )
   const isAccepted = ({ kind, id }: { readonly kind: string; readonly id: string }): boolean =>
-    accepted.has(`${kind}:${id}`.toLowerCase())
+    inVault.has(`${kind}:${id}`.toLowerCase()) && acceptsName(acceptVault, { kind, id })
   const packaging = wiresChart ? choosePackage(project, survey) : NO_PACKAGE
   const hasPlenumBackend =
     first.connection?.hasPlenumBackend === true ||

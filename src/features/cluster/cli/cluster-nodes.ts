@@ -13,6 +13,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { CheckFlags, ConfigFlags, ExportFlags, LocalFlags } from './options.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { commandLine, plenum } from '../../../base/findings/command-line.ts'
+import { draftEnvironment } from '../declare-environment.ts'
 
 export async function config(options: ConfigFlags, screen: Screen): Promise<number> {
   const planned = await planClusterFiles(options)
@@ -20,8 +21,12 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   const where = shown(planned.path)
   const written = files.filter(({ change }) => change !== 'none').map(({ name }) => name)
   const replaced = files.filter(({ change }) => change === 'replaced').map(({ name }) => name)
-  if (options.dryRun === true)
-    return concludeDryRun(screen, previewClusterFiles(planned, options), { folder: planned.path, cluster })
+  const edits = draftEnvironment(planned, options)
+  const declaring = edits?.paths.map((path) => `environment ${options.environment} to ${shown(path)}`) ?? []
+  if (options.dryRun === true) {
+    const changes = [...previewClusterFiles(planned, options), ...declaring.map((one) => `add ${one}`)]
+    return concludeDryRun(screen, changes, { folder: planned.path, cluster })
+  }
   if (replaced.length > 0) {
     screen.sayAlways(
       [`these files in ${where} will be replaced (each is saved as NAME.before):`, ...replaced].join('\n  '),
@@ -30,6 +35,8 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   }
   writeClusterFiles(planned)
   screen.say(written.length === 0 ? `${where} is up to date` : `wrote ${plural(written.length, 'file')} in ${where}`)
+  edits?.write()
+  for (const one of declaring) screen.say(`added ${one}`)
   if (cluster.seal.kind === 'static' && written.includes(cluster.seal.keyFile))
     screen.warn(
       `the cluster's data and backups cannot be decrypted without the seal key ${where}/${cluster.seal.keyFile}`,

@@ -42,7 +42,9 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
 export async function assign(options: AssignFlags, screen: Screen, project: string): Promise<number> {
   const { host, dryRun: isDryRun = false } = options
   const hub = openHub(options, screen, 'unchecked')
-  const isNew = await interruptible((signal) => assignProject(hub, { host, project, isDryRun, observer: screen, signal }))
+  const isNew = await interruptible((signal) =>
+    assignProject(hub, { host, project, isDryRun, observer: screen, signal }),
+  )
   if (isDryRun) return concludeDryRun(screen, isNew ? [`let ${host} obtain the login of project ${project}`] : [])
   screen.say(
     isNew

@@ -34,7 +34,10 @@ export type RetireFlags = Flags<typeof RETIRE_OPTIONS>
 
 export const INVITE_OPTIONS = {
   '--host <name>': "the host's name, as `plenum credentials` and `plenum revoke` will show it (required)",
-  '--project <name>': { help: "also give the host the secrets of this project's compose services (default: the projects that it has)", repeat: true },
+  '--project <name>': {
+    help: "also give the host the secrets of this project's compose services (default: the projects that it has)",
+    repeat: true,
+  },
   '--lifetime <duration>': {
     help: "how long the host's login lasts without renewal, and how often Airflow's secret ID is replaced (default: 90d)",
     parse: parseDuration,

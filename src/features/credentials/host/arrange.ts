@@ -10,7 +10,10 @@ import type { Delivery, Starter } from './delivery.ts'
 type Arranged = Pick<Delivery, 'folder' | 'files' | 'compose' | 'writer' | 'server'>
 
 /** The writer's folder is always mounted, so that the timer can fill it. */
-export function forCompose({ mounted, writer, envFolder }: HostLayout, { files, writerFiles, envs }: ComposeDetails): Arranged {
+export function forCompose(
+  { mounted, writer, envFolder }: HostLayout,
+  { files, writerFiles, envs }: ComposeDetails,
+): Arranged {
   return { folder: mounted, files, writer: { folder: writer, files: writerFiles }, compose: { envFolder, envs } }
 }
 

@@ -1,5 +1,15 @@
 /** The files that Airflow reads on this host, and the record from which the timer writes them again. */
-import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import type { ProviderGeneration } from '../../../airflow/index.ts'
@@ -64,13 +74,16 @@ export interface Delivery {
 const ID = z.object({ kind: z.enum(['connection', 'variable', 'option', 'env']), id: z.string() })
 const IDS = z.array(ID)
 const LOCATION = ID.extend({ path: z.string(), keys: z.array(z.string()).optional(), isFile: z.boolean().optional() })
-const DETAILS = z.intersection(HOST_FILES, z.object({
-  orderedAt: z.number(),
-  lookups: IDS,
-  external: IDS,
-  isServed: z.boolean(),
-  values: z.object({ locations: z.array(LOCATION), generation: z.enum(['constructor', 'json']) }),
-}))
+const DETAILS = z.intersection(
+  HOST_FILES,
+  z.object({
+    orderedAt: z.number(),
+    lookups: IDS,
+    external: IDS,
+    isServed: z.boolean(),
+    values: z.object({ locations: z.array(LOCATION), generation: z.enum(['constructor', 'json']) }),
+  }),
+)
 const FOLLOWED = z.object({
   at: z.number(),
   changedAt: z.number().optional(),
@@ -143,7 +156,11 @@ export function placedFiles({ folder, uid, files, compose, writer, server }: Del
 }
 
 /** A role without credentials keeps its file. Deletes the files that only `earlier` has. */
-export function deliver(delivery: Delivery, heldBy: (role: string) => Credentials | undefined, earlier?: Delivery): void {
+export function deliver(
+  delivery: Delivery,
+  heldBy: (role: string) => Credentials | undefined,
+  earlier?: Delivery,
+): void {
   const files = placedFiles(delivery)
   for (const { path, text, role, uid, mode } of files) {
     const credentials = role === undefined ? undefined : heldBy(role)

@@ -27,8 +27,10 @@ import { findHostWorkloads } from './workloads.ts'
 function readAsHost<T>(loginFile: string, record: (host: string) => VaultRecord<T>, signal: AbortSignal): Promise<T> {
   const login = readHostLogin(loginFile)
   const hub = { name: login.hub, vault: { mount: login.mount } }
-  return asHost(login, { signal, refusalFolder: dirname(loginFile) }, async ({ client }) =>
-    (await readRecord(record(login.host), { client, hub, signal })).content,
+  return asHost(
+    login,
+    { signal, refusalFolder: dirname(loginFile) },
+    async ({ client }) => (await readRecord(record(login.host), { client, hub, signal })).content,
   )
 }
 
@@ -66,9 +68,13 @@ export function takeFiles(loginFile: string, order: HostOrder, signal: AbortSign
     const { followed } = earlier
     const files = await readAsHost(loginFile, orderedFiles, signal)
     // The operator is writing a newer order, or the host has joined again meanwhile.
-    if (followed === undefined || followed.at >= order.at || !files || digestOfFiles(files) !== order.digest) return false
+    if (followed === undefined || followed.at >= order.at || !files || digestOfFiles(files) !== order.digest)
+      return false
     const refuse = (why: string): false => {
-      writeDurably(deliveryFile(loginFile), deliveryText({ ...earlier, followed: { ...followed, refused: { at: order.at, why } } }))
+      writeDurably(
+        deliveryFile(loginFile),
+        deliveryText({ ...earlier, followed: { ...followed, refused: { at: order.at, why } } }),
+      )
       return false
     }
     const next = arranged(login, earlier, files)

@@ -12,7 +12,15 @@ import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { runSystem, trySystem } from '../../../core/systemd/host.ts'
 import { type Installation, type SystemFile, unitFile } from '../../../core/systemd/installation.ts'
 import type { HostCheck } from './check.ts'
-import { type AirflowDetails, type Delivery, deliveryFile, deliveryText, parseDetails, placedFiles, withCredentials } from './delivery.ts'
+import {
+  type AirflowDetails,
+  type Delivery,
+  deliveryFile,
+  deliveryText,
+  parseDetails,
+  placedFiles,
+  withCredentials,
+} from './delivery.ts'
 import { purposeOfRole } from '../../../hub/access/host-roles.ts'
 import { roleFolder } from './renew.ts'
 import { type HostLayout, layoutOf } from '../../../core/hosts/layout.ts'
@@ -110,7 +118,11 @@ export function withLogins(
   const foldersOf = (first: string, files: readonly SystemFile[], mode: number) =>
     [...new Set([first, ...files.map(({ path }) => dirname(path))])].map((path) => ({ path, mode }))
   return {
-    folders: [...foldersOf(stateFolder, secret, 0o700), ...foldersOf(airflowFolder, open, 0o755), ...(delivery.writer ? [{ path: delivery.writer.folder, mode: 0o755 }] : [])],
+    folders: [
+      ...foldersOf(stateFolder, secret, 0o700),
+      ...foldersOf(airflowFolder, open, 0o755),
+      ...(delivery.writer ? [{ path: delivery.writer.folder, mode: 0o755 }] : []),
+    ],
     files: [
       ...secret,
       hostFile(deliveryFile(loginFile), 0o600, deliveryText(delivery)),

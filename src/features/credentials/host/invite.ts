@@ -75,7 +75,10 @@ export async function inviteAirflowHost(
       values: { locations, generation: providerOf(hub.hub.airflow.provider).generation },
       isServed: (await readAirflowHosts(session)).some(({ hasReported }) => hasReported),
     }
-    const created = await createInvitation(session, { ...invitation, details: sensitive(JSON.parse(JSON.stringify(details))) })
+    const created = await createInvitation(session, {
+      ...invitation,
+      details: sensitive(JSON.parse(JSON.stringify(details))),
+    })
     return { ...created, role }
   })
 }
@@ -99,7 +102,11 @@ function checked(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = D
 }
 
 /** A host that is invited again keeps what the options leave open. */
-async function orderOf(session: Session, { host, role }: InviteOptions, { pipeline, lifetimeMs, projects }: ReturnType<typeof checked>) {
+async function orderOf(
+  session: Session,
+  { host, role }: InviteOptions,
+  { pipeline, lifetimeMs, projects }: ReturnType<typeof checked>,
+) {
   if (pipeline !== undefined) {
     const roles = [{ name: pipeline.name, short: shortRoleName(pipeline) }]
     return { invitation: { purpose: 'ci', host, roles, lifetimeMs } as const }
@@ -110,7 +117,10 @@ async function orderOf(session: Session, { host, role }: InviteOptions, { pipeli
   if (roles === undefined) throw new RangeError(`the hub has no role ${role}`)
   const next = newOrder(session, host, assignment, roles, vaultOf(session, 'airflow'))
   const { roles: obtained, lookups } = next.order
-  return { invitation: { purpose: 'airflow', host, roles: obtained, lookups, lifetimeMs } as const, airflow: { roles, next } }
+  return {
+    invitation: { purpose: 'airflow', host, roles: obtained, lookups, lifetimeMs } as const,
+    airflow: { roles, next },
+  }
 }
 
 /** @throws {CommandError | VaultError} */
@@ -158,4 +168,3 @@ function requireReader({ hub, target }: OpenHub, name: string | undefined): void
       `upgrade to Airflow 2.6.2 or later, or run ${plenum('airflow config')} and set it up by hand`,
     )
 }
-

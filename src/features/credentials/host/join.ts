@@ -43,7 +43,7 @@ export interface JoinOptions extends OperationOptions {
   /** Allows overriding a secrets backend that was set up in another way. */
   readonly overwrite?: boolean | undefined
   /** Connects Airflow for the first time even if it would get other values from Vault. */
-  readonly acceptVault?: boolean | undefined
+  readonly acceptVault?: readonly string[] | undefined
 }
 
 export interface JoinPlan {
@@ -176,9 +176,7 @@ export function joinHost(plan: JoinPlan, options: JoinOptions): Promise<Joined> 
     }
     const compared = plan.isFirst ? await requireHostUnchanged(redeemed, host, options) : undefined
     const checks = await install(installationOf(plan, redeemed, options), () =>
-      withStep(observer, 'ask Airflow', async () =>
-        checkAirflow(await targetsOf(plan, options), details, options),
-      ),
+      withStep(observer, 'ask Airflow', async () => checkAirflow(await targetsOf(plan, options), details, options)),
     )
     for (const path of [
       layout.servedFile,
@@ -218,7 +216,10 @@ function isServer({ server }: JoinPlan, service: AirflowService): boolean {
 
 /** Without a service, the check still runs through systemd. */
 function startersOf(plan: JoinPlan): Starter[] {
-  const own = plan.services.map(({ service, env }) => ({ pythonPath: env.get('PYTHONPATH'), isServer: isServer(plan, service) }))
+  const own = plan.services.map(({ service, env }) => ({
+    pythonPath: env.get('PYTHONPATH'),
+    isServer: isServer(plan, service),
+  }))
   return own.length === 0 ? [{ isServer: false }] : own
 }
 
@@ -247,7 +248,10 @@ async function targetsOf(plan: JoinPlan, { python }: JoinOptions): Promise<Check
   if (planned.length === 0) return [userTarget(account, starterFile(plan.layout, [], 0), python)]
   const targets: CheckTarget[] = []
   for (const service of [...(await servicesOf(account)), ...(server ? await servicesOf(server) : [])]) {
-    const [env, { kwargs }] = [await environmentOf(service), credentialFiles(folderOf(plan.layout, isServer(plan, service)))]
+    const [env, { kwargs }] = [
+      await environmentOf(service),
+      credentialFiles(folderOf(plan.layout, isServer(plan, service))),
+    ]
     if (env.get('AIRFLOW__SECRETS__BACKEND_KWARGS_CMD')?.includes(kwargs) !== true)
       throw new CommandError('install-failed', `another setting of ${service.unit} overrides the new ones`, {
         hint: `find it with \`systemctl cat ${service.unit}\`, remove it, and join with a new invitation`,

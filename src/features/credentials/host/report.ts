@@ -130,12 +130,17 @@ async function askAirflow(
   }
 }
 
-function orderFindings(followed: Followed | undefined, startedAt: number, restart: string | undefined): ReportedFinding[] {
+function orderFindings(
+  followed: Followed | undefined,
+  startedAt: number,
+  restart: string | undefined,
+): ReportedFinding[] {
   const { refused, changedAt = 0 } = followed ?? {}
   const found: [message: string, hint: string][] = []
   if (refused !== undefined)
     found.push([`Airflow keeps its earlier files, because ${refused.why}`, 'fix the cause, and invite the host again'])
-  if (startedAt < changedAt) found.push(['Airflow started before its files changed', restart ? `run \`${restart}\`` : 'restart Airflow'])
+  if (startedAt < changedAt)
+    found.push(['Airflow started before its files changed', restart ? `run \`${restart}\`` : 'restart Airflow'])
   return found.map(([message, hint]) => ({ state: 'problem', message, hint }))
 }
 

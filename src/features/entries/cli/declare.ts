@@ -1,13 +1,16 @@
-/** Implements `plenum declare`: shows the declarations to be added and asks for confirmation. */
+/** `plenum declare` and `plenum add project`, which write declarations and no value. */
 import { plural } from '../../../base/text/plural.ts'
 import { table } from '../../../base/text/table.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { openHub } from '../../../core/runtime/open-hub.ts'
+import { openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { type DeclarationReview, declareEntries } from '../declare.ts'
-import type { DeclareFlags } from './options.ts'
+import { type DeclareFlags, type AddProjectFlags } from './options.ts'
+import { withProject } from '../add-project.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function declare(options: DeclareFlags, screen: Screen, names: readonly string[]): Promise<number> {
   const { project, dryRun: isDryRun = false } = options
@@ -31,4 +34,14 @@ export async function declare(options: DeclareFlags, screen: Screen, names: read
   if (status === 'saved') screen.say(`entries declared; no values were changed. Commit ${files.join(', ')}`)
   else screen.say(status === 'unchanged' ? 'nothing to declare' : 'nothing was changed')
   return status === 'declined' && !isDryRun ? 1 : 0
+}
+
+export function addProject(options: AddProjectFlags, screen: Screen, name: string): number {
+  const edits = withProject(openHub(options, screen, 'unchecked'), name, options.owner)
+  const files = edits.paths.map((path) => shown(path))
+  if (options.dryRun === true) return concludeDryRun(screen, [`add project ${name} to ${files.join(', ')}`])
+  edits.write()
+  screen.say(`added project ${name} to ${files.join(', ')}: pass --project ${name} to ${plenum('add')} and \`set\``)
+  screen.document({ project: name, files })
+  return 0
 }

@@ -136,3 +136,9 @@ export const ADD_SECRET_OPTIONS = {
   ...VALUE_OPTIONS,
 } as const
 export type AddSecretFlags = Flags<typeof ADD_SECRET_OPTIONS>
+
+export const ADD_PROJECT_OPTIONS = {
+  '--owner <contact>': 'whom to ask about its entries; an email address also gets its alerts',
+  ...DRY_RUN,
+} as const
+export type AddProjectFlags = Flags<typeof ADD_PROJECT_OPTIONS>

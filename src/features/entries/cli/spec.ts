@@ -5,6 +5,7 @@ import { DRY_RUN } from '../../../terminal/shared-options.ts'
 import {
   ADD_CONNECTION_OPTIONS,
   ADD_ENV_OPTIONS,
+  ADD_PROJECT_OPTIONS,
   ADD_SECRET_OPTIONS,
   ADD_VARIABLE_OPTIONS,
   CHANGE_OPTIONS,
@@ -91,6 +92,15 @@ export const ADD_COMMAND = defineCommand({
   examples: ['plenum add connection warehouse', 'plenum add variable region', 'plenum add secret stripe'],
   commands: [
     defineCommand({
+      name: 'project',
+      summary: 'Add an empty project to plenum.yaml',
+      description: "Edits only plenum.yaml. The next `plenum apply` or `plenum up` creates the project's roles.",
+      arguments: { '<name>': 'lower-case letters, digits, `-` and `_`' },
+      options: ADD_PROJECT_OPTIONS,
+      examples: ['plenum add project trading --owner trading@example.com'],
+      run: async (options, screen, { name }) => (await import('./declare.ts')).addProject(options, screen, name),
+    }),
+    defineCommand({
       name: 'connection',
       summary: 'Add a connection from prompts, options, a URI or JSON',
       description:
@@ -175,7 +185,7 @@ export const DECLARE_COMMAND = defineCommand({
   name: 'declare',
   summary: 'Add entries that exist only in Vault to plenum.yaml',
   description:
-    'Declares entries in their projects with `external: true`, as `plenum add` does. Their values stay only in Vault, and are not read or changed. Without an id, declares all entries that were created in the web UI.',
+    'Declares entries in their projects with `external: true`, as `plenum add` does. Their values stay only in Vault, and are not read or changed. Without an id, declares all entries that were created in a UI, and in a shared Vault also those that `plenum adopt` found on its host. In a shared Vault other than `dev`, they are declared for that environment only.',
   arguments: { '[id...]': ID['<id>'] },
   options: DECLARE_OPTIONS,
   examples: ['plenum declare -e prod', 'plenum declare warehouse --project analytics'],

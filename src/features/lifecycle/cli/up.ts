@@ -56,6 +56,8 @@ import { fill } from './fill.ts'
 import { type FilledClone, requireCloneUnchanged, warnOfUnwiredServices } from '../../adopt/index.ts'
 import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 import { requireCurrentWiring } from '../../../core/runtime/old-wiring.ts'
+import { nameOf } from '../../../core/entries/find.ts'
+import { abridged } from '../../../base/text/plural.ts'
 
 type Filled = UpFlags & {
   readonly clone?: FilledClone | undefined
@@ -103,10 +105,20 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
   if (claimed === 'shared') hub = chooseServed(reopenHub(hub, 'by-project'), options.switch === true)
   const clone =
     options.reportToParent === true ? undefined : await interruptible((signal) => fill(hub, options, signal, screen))
+  if (from !== undefined && hub.hub.environments.has(from)) await offerOthers(hub, from, screen)
   const isExternal = ({ served }: OpenHub): boolean =>
     hub.hub.environments.get(served?.environment ?? '')?.kind === 'remote'
   const firstLink = isExternal(hub) && !isExternal(opened) ? { wasLinked: opened.served !== undefined } : undefined
   return (hub.target.kind === 'service' ? upService : upServer)(hub, { ...options, clone, firstLink }, screen)
+}
+
+async function offerOthers(hub: OpenHub, from: string, screen: Screen): Promise<void> {
+  const source = openHub({ hub: hub.hub.file, environment: from }, silent, 'unchecked')
+  const names = (await import('../../promote/index.ts')).onlyInSource(source, hub).map((one) => nameOf(source, one))
+  if (names.length > 0)
+    screen.say(
+      `only ${from} has ${abridged(names, 6)}: to get one, run \`plenum promote --from ${from} --to ${hub.environment} ${names[0]}\``,
+    )
 }
 
 /** Scripts, units and containers rely on a plain `up` staying in the foreground. */

@@ -63,7 +63,8 @@ export const INVITE_OPTIONS = {
     default: '90d',
     parse: parseDuration,
   },
-  '--variables <file>': 'file of NAME=VALUE lines for the service, such as PLENUM_WEBHOOK_URL or the keys of an S3 bucket',
+  '--variables <file>':
+    'file of NAME=VALUE lines for the service, such as PLENUM_WEBHOOK_URL or the keys of an S3 bucket',
   '--auto-unseal':
     "DANGER: store unseal shares on the host, for restarts and restore tests; its disk then opens Vault's data",
   '--identity <file>': { help: 'private age or PGP key that decrypts a share from `cluster init`', repeat: true },

@@ -11,9 +11,16 @@ interface Flags {
   readonly dryRun?: boolean | undefined
 }
 
-export async function approveSettings({ changes, isFirst }: SettingsReview, to: string, flags: Flags, screen: Screen): Promise<boolean> {
+export async function approveSettings(
+  { changes, isFirst }: SettingsReview,
+  to: string,
+  flags: Flags,
+  screen: Screen,
+): Promise<boolean> {
   if (changes.length === 0) return true
-  screen.sayAlways(isFirst ? 'the service gets these settings:' : "these settings differ from the maintenance service's:")
+  screen.sayAlways(
+    isFirst ? 'the service gets these settings:' : "these settings differ from the maintenance service's:",
+  )
   for (const change of changes) screen.sayAlways(`  ${pinnedChangeText(change)}`)
   return isFirst || flags.dryRun === true || confirmOrFail(`send these settings to ${to}`, flags, screen)
 }

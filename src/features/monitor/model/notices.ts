@@ -15,7 +15,12 @@ export interface Notices {
 }
 
 /** `posted` has the titles of the alerts that were posted, and whose end was not. */
-export function noticesOf(firing: readonly Firing[], onsets: Onsets, posted: ReadonlySet<string>, now: number): Notices {
+export function noticesOf(
+  firing: readonly Firing[],
+  onsets: Onsets,
+  posted: ReadonlySet<string>,
+  now: number,
+): Notices {
   const delayOf = ({ name }: Firing): number => (ALERTS.find((one) => one.name === name)?.minutes ?? 0) * 60_000
   const due = firing.filter((one) => now - (onsets.get(titleOf(one)) ?? now) >= delayOf(one))
   const isMuted = ({ name, labels }: Firing): boolean =>
@@ -32,7 +37,10 @@ export function noticesOf(firing: readonly Firing[], onsets: Onsets, posted: Rea
 
 export function noticeLines({ started, ended }: Notices): string[] {
   return [
-    ...started.flatMap((one) => [`${one.severity} ${titleOf(one)}: ${one.summary}`, ...noteLines(one).map((note) => `    ${note}`)]),
+    ...started.flatMap((one) => [
+      `${one.severity} ${titleOf(one)}: ${one.summary}`,
+      ...noteLines(one).map((note) => `    ${note}`),
+    ]),
     ...ended.map((title) => `resolved ${title}`),
   ]
 }
@@ -43,5 +51,8 @@ const MAX_LENGTH = 35_000
 /** Slack would read `<!channel>` and `<URL|text>` in an entry's name as markup. */
 export function slackBody(lines: readonly string[]): string {
   const text = lines.join('\n').slice(0, MAX_LENGTH)
-  return JSON.stringify({ text: text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'), mrkdwn: false })
+  return JSON.stringify({
+    text: text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
+    mrkdwn: false,
+  })
 }

@@ -2,7 +2,7 @@
 import { compareEnvironments } from '../compare.ts'
 import { promote, type Promotion, type PromotionPlan } from '../promote.ts'
 import { silent } from '../../../core/runtime/observer.ts'
-import { openHub } from '../../../core/runtime/open-hub.ts'
+import { openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { comparedRows, comparisonText, promotionText } from './output.ts'
 import { targetPrompts } from './prompts.ts'
@@ -12,16 +12,21 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { CompareFlags, PromoteFlags } from './options.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { declareNamed } from '../only-there.ts'
 
 export async function promoteCommand(ids: readonly string[], options: PromoteFlags, screen: Screen): Promise<number> {
   const { all = false } = options
   const from = openHub({ ...options, environment: options.from }, silent, 'unchecked')
-  const to = openHub({ ...options, environment: options.to }, screen, 'unchecked')
+  const edits = declareNamed(from, openHub({ ...options, environment: options.to }, screen, 'unchecked'), ids)
+  const to = edits.result()
   const show = (plan: PromotionPlan): void => screen.print(promotionText(plan, screen.paint, all))
   const approve = async (plan: PromotionPlan): Promise<boolean> => {
     show(plan)
     const question = `Write these changes to environment ${plan.to} at ${plan.address}?`
-    return confirmOrFail({ question }, options, screen)
+    for (const path of edits.paths) screen.print(`edits ${shown(path)}`)
+    const isApproved = await confirmOrFail({ question }, options, screen)
+    if (isApproved) edits.write()
+    return isApproved
   }
   const prompts = screen.interactive && options.yes !== true ? targetPrompts(options, screen) : undefined
   const promotion = await interruptible((signal) =>
@@ -29,7 +34,9 @@ export async function promoteCommand(ids: readonly string[], options: PromoteFla
   )
   if (promotion.status === 'unchanged' || promotion.status === 'planned') show(promotion.plan)
   screen.document(promotion)
-  return report(promotion, ids.length > 0, screen)
+  const status = report(promotion, ids.length > 0, screen)
+  if (promotion.status !== 'done' || to.target.kind !== 'remote') return status
+  return Math.max(status, await (await import('../../lifecycle/cli/index.ts')).applyAccess(to, options, screen))
 }
 
 function report({ plan, status, verified, failed, left }: Promotion, isNamed: boolean, screen: Screen): number {

@@ -12,6 +12,10 @@ function parseAfter(text: string): number {
 }
 
 export const ROTATE_OPTIONS = {
+  '--every <time>': {
+    help: "write the entry's rule into plenum.yaml, with this period, instead of rotating",
+    conflicts: ['due', 'check', 'tested', 'wait', 'after', 'retired', 'abandon', 'schedule'],
+  },
   '--due': { help: 'rotate all entries that are due or unfinished', conflicts: ['wait', 'retired', 'abandon'] },
   '--check': {
     help: 'test that the stored values still work, without rotating',

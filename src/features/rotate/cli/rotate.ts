@@ -12,7 +12,7 @@ import type { LoginCheck, Rotated, RotateOptions } from '../outcome.ts'
 import { abandonRotation, rotateDue, rotateEntry } from '../rotate.ts'
 import { setUpRotationAccount, setUpRotationTimer } from '../timer.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
-import { type DryRun, startDryRun } from '../../../terminal/dry-run.ts'
+import { type DryRun, startDryRun, concludeDryRun } from '../../../terminal/dry-run.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { checkText, intentText, listText, outcomeText } from './output.ts'
@@ -20,15 +20,17 @@ import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { draftRule } from '../write-rule.ts'
 
 const SET_UP = 'run this command with the `operator` role'
-const noRules = (): string => `no entry has a rotation rule; run ${plenum('rotate ID')} to see the rule for an entry`
+const noRules = (): string => `no entry has a rotation rule; run ${plenum('rotate ID --every 90d')} to write one`
 
 export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
   requireCompatibleFlags(options, id)
   const hub = openHub(options, screen, 'unchecked')
   if (options.schedule !== undefined) return schedule(hub, options, screen)
+  if (options.every !== undefined && id !== undefined) return writeRule(hub, id, options.every, options, screen)
   const approve: RotateOptions['approve'] = async (rotation, rule, fields) => {
     screen.say(intentText(rotation, rule, fields))
     if (rotation.stage === 'wait' && afterMs !== undefined)
@@ -57,6 +59,30 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
     screen.document(rotated)
     return rotated.status === 'declined' || rotated.status === 'needs-person' ? 1 : 0
   })
+}
+
+async function writeRule(
+  hub: OpenHub,
+  id: string,
+  every: string,
+  options: RotateFlags,
+  screen: Screen,
+): Promise<number> {
+  const { edits, title, name, by, isOverride } = await interruptible((signal) =>
+    draftRule(hub, id, every, { observer: screen, signal }),
+  )
+  const files = edits.paths.map((path) => shown(path))
+  const rule = `rotate ${title} every ${every}, with \`by: ${by}\`${isOverride ? `, in ${hub.environment} only` : ''}`
+  if (options.dryRun === true)
+    return concludeDryRun(
+      screen,
+      files.map((file) => `edit ${file}: ${rule}`),
+    )
+  edits.write()
+  screen.say(files.length === 0 ? `plenum.yaml already says to ${rule}` : `${files.join(', ')} now says to ${rule}`)
+  screen.say(`no value has changed. Run ${plenum('apply')} and commit; ${plenum(`rotate ${name}`)} rotates it now`)
+  screen.document({ files, by, every })
+  return 0
 }
 
 function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<number> {
@@ -98,7 +124,8 @@ function requireCompatibleFlags(
   if (due === true && id !== undefined) throw wrong('specify an id or --due, not both')
   if (flags.tested === true && id === undefined) throw wrong('--tested requires an id')
   if (due !== true && schedule !== undefined) throw wrong('--schedule requires --due')
-  if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('missing entry id')
+  if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon ?? flags.every) !== undefined)
+    throw wrong('missing entry id')
 }
 
 /** Prints the result of a dry run: first the reason for each skipped rotation or test, then the planned changes. */

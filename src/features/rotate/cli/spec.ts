@@ -11,6 +11,7 @@ export const ROTATE_COMMAND = defineCommand({
   options: ROTATE_OPTIONS,
   examples: [
     'plenum rotate',
+    'plenum rotate warehouse --every 90d',
     'plenum rotate warehouse',
     'plenum rotate --check',
     'plenum rotate --due --after 7d --schedule systemd',

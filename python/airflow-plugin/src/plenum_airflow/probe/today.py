@@ -41,10 +41,18 @@ def read_variable(name: str, is_file: bool) -> str | None:
     return None
 
 
+def as_in_task(name: str) -> Any:
+    """The API server reads `?timeout=10` in a URI as a number, and a task reads it as text."""
+    from airflow.sdk import Connection
+
+    text = os.environ["AIRFLOW_CONN_" + name.upper()]
+    return None if text.lstrip().startswith("{") or not hasattr(Connection, "from_uri") else Connection.from_uri(text, name)
+
+
 def extend(order: dict[str, Any], _connections: dict[str, Any]) -> None:
     from airflow.configuration import conf
 
-    def report(kind: str, name: str, source: str, found: Any) -> None:
+    def report(kind: str, name: str, source: str, found: Any, in_task: Any = None) -> None:
         if found is None:
             return
         sealed = None
@@ -53,9 +61,12 @@ def extend(order: dict[str, Any], _connections: dict[str, Any]) -> None:
 
             sealed = seal(Fernet(order["sealKey"]), fields_of(kind, found))
         digests = digests_of(order["key"], kind, found)
-        say(kind="today", of=kind, id=name, source=source, digests=digests, sealed=sealed)
+        of_task = in_task and digests_of(order["key"], kind, in_task)
+        say(kind="today", of=kind, id=name, source=source, digests=digests, sealed=sealed, inTask=of_task)
 
-    for_task = not airflow_version().startswith("2.") and order["component"] != "api-server"
+    is_new = not airflow_version().startswith("2.")
+    is_server = is_new and order["component"] == "api-server"
+    for_task = is_new and not is_server
     has_database = not (for_task and order["component"] == "worker")
     backend, environment, _ = build_backends(for_task)
     rows, database_error = row_values(conf) if has_database else ({}, None)
@@ -68,7 +79,7 @@ def extend(order: dict[str, Any], _connections: dict[str, Any]) -> None:
         if stored is not None:
             report(kind, name, "backend", stored)
         elif own is not None:
-            report(kind, name, "environment", own)
+            report(kind, name, "environment", own, as_in_task(name) if is_server and kind == "connection" else None)
         else:
             report(kind, name, "database", rows.get((kind, name)))
     for name, is_file in order["variables"]:

@@ -4,7 +4,7 @@
  */
 import { POD_FILES } from '../../../../airflow/index.ts'
 import { isSameJson, type Json } from '../../../../base/sensitive/index.ts'
-import type { Release } from '../../../../core/kubernetes/chart.ts'
+import { type Release, nextTaskPodAccounts } from '../../../../core/kubernetes/chart.ts'
 import { setNameOf, teamAccount } from '../../../../core/kubernetes/chart-values.ts'
 import { literalName } from '../../../../sources/read/helm/releases/declaration.ts'
 import { nonTeamAccounts, type ReleaseOptions } from '../../../../core/kubernetes/release.ts'
@@ -64,10 +64,8 @@ const AUDIENCE = 'vault'
  */
 export function withLogins(original: string, { environment, release, namespace, central, teams }: Logins): string {
   const keys = ['environments', environment, 'vault']
-  const accounts = nonTeamAccounts(
-    release,
-    teams.map(({ queue }) => queue),
-  )
+  const queues = teams.map(({ queue }) => queue)
+  const accounts = [...new Set([...nonTeamAccounts(release, queues), ...nextTaskPodAccounts(release)])]
   if (hasComputedAccount(release)) return original
   const subject = (name: string): string => `system:serviceaccount:${namespace}:${name}`
   const login = (names: readonly string[]): Json => {
