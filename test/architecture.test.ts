@@ -96,9 +96,9 @@ const TABLE = parseTable({
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/env-files': 'airflow core/plan hub vault',
   'core/health':
-    'airflow airflow/detect base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/incidents core/kubernetes core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
+    'airflow airflow/detect base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/hosts core/incidents core/kubernetes core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
-    'base/system core/apply core/credentials core/records core/runtime core/systemd hub vault node:crypto node:fs node:path zod',
+    'airflow base/system core/apply core/credentials core/env-files core/records core/runtime core/systemd hub vault node:crypto node:fs node:path zod',
   'core/incidents':
     'airflow airflow/detect core/access core/admin core/apply core/backups core/credentials core/entries core/records core/replaced core/rotation core/runtime hub vault node:crypto zod',
   'core/kubernetes':
@@ -108,7 +108,7 @@ const TABLE = parseTable({
   'core/plan': 'airflow hub',
   'core/probe': 'airflow base/system core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/credentials core/env-files core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/verify core/workloads hub vault node:crypto node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/credentials core/env-files core/hosts core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/switch-over core/verify core/workloads hub vault node:crypto node:path zod',
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':
@@ -149,11 +149,12 @@ const TABLE = parseTable({
   'features/init': 'features/adopt features/doctor features/import',
   'features/init/cli': 'features/adopt features/adopt/cli',
   'features/lifecycle': 'features/publish features/services features/uses',
-  'features/lifecycle/cli': 'features/adopt features/entries/cli features/rotate',
+  'features/lifecycle/cli': 'features/adopt features/entries/cli features/monitor/cli features/promote features/rotate',
   'features/monitor': 'features/access features/cluster features/uses',
   'features/monitor/cli': 'features/adopt features/cluster/cli',
   'features/monitor/model': 'core/audit-log core/health core/verify hub node:crypto yaml zod',
   'features/promote': 'features/publish',
+  'features/promote/cli': 'features/lifecycle/cli',
   'features/publish': 'features/doctor features/monitor features/rotate features/uses',
   'features/revoke': 'features/people features/rotate',
   'features/rotate': 'features/test features/uses',

@@ -14,10 +14,11 @@ export function draftEnvironment({ path, cluster }: ClusterFiles, options: Confi
   if (found === undefined || writtenAt(readHubFile(found.file), keys) !== undefined) return undefined
   const declared = writtenAt(readHubFile(found.file), ['environments'])
   const open = openHub({ hub: found.file, environment: Object.keys(declared ?? {})[0] ?? 'dev' }, silent, 'unchecked')
-  const [address = '', ...others] = cluster.balancer ? [cluster.balancer] : cluster.nodes.map((one) => one.address)
+  const [address = '', ...others] = cluster.nodes.map((one) => one.address)
   const vault = {
     address,
     ...(others.length > 0 && { other_addresses: others }),
+    ...(cluster.balancer && { airflow_address: cluster.balancer }),
     ca_cert: relative(found.folder, join(path, cluster.caFile)).replaceAll(sep, '/'),
   }
   const edits = new FileEdits(open)

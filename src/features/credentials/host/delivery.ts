@@ -146,11 +146,14 @@ export interface PlacedFile extends Omit<FileTemplate, 'name'> {
   readonly mode: number
 }
 
+/** Root's, on a host. */
+const OWN_UID = process.getuid?.() ?? 0
+
 /** Containers may run as any user, so under Compose only the parent folder keeps others out. Pure. */
 export function placedFiles({ folder, uid, files, compose, writer, server }: Delivery): PlacedFile[] {
   const own = files.map(({ name, text, role }) => {
     const isPrivate = role !== undefined && compose === undefined
-    return { path: join(folder, name), text, role, uid: isPrivate ? uid : 0, mode: isPrivate ? SECRET_MODE : 0o644 }
+    return { path: join(folder, name), text, role, uid: isPrivate ? uid : OWN_UID, mode: isPrivate ? SECRET_MODE : 0o644 }
   })
   return [...own, ...(writer ? placedFiles({ ...writer, uid, compose }) : []), ...(server ? placedFiles(server) : [])]
 }
