@@ -92,7 +92,7 @@ const TABLE = parseTable({
     'airflow base/system core/apply core/audit-log core/backups core/cluster core/env-files core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/docker': 'base/system hub vault node:crypto node:fs node:path zod',
   'core/entries':
-    'airflow base/system core/apply core/env-files core/kubernetes core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
+    'airflow base/system core/apply core/env-files core/kubernetes core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path node:util',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/env-files': 'airflow core/plan hub vault',
   'core/health':
@@ -108,7 +108,7 @@ const TABLE = parseTable({
   'core/plan': 'airflow hub',
   'core/probe': 'airflow base/system core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/credentials core/env-files core/hosts core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/switch-over core/verify core/workloads hub vault node:crypto node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/credentials core/env-files core/hosts core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/switch-over core/verify core/workloads hub vault node:crypto node:path node:util zod',
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':

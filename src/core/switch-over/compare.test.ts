@@ -31,7 +31,8 @@ it('one place with another value is a change, but a description is not', () => {
 it('stops for an Airflow that has run but cannot be asked, unless Vault is accepted', () => {
   const compared = (isBlocking) => compareValues({ values: [], gaps: [{ message: 'm', hint: 'h', isBlocking }] }, [])
   expect(() => requireSameValues(compared(true), CHOICES, { observer: silent })).toThrow('could not be compared')
-  expect(requireSameValues(compared(true), CHOICES, { observer: silent, acceptVault: true })).toBeUndefined()
+  expect(requireSameValues(compared(true), CHOICES, { observer: silent, acceptVault: ['*'] })).toBeUndefined()
+  expect(() => requireSameValues(compared(true), CHOICES, { observer: silent, acceptVault: ['x'] })).toThrow('compared')
   expect(requireSameValues(compared(false), CHOICES, { observer: silent })).toBeUndefined()
 })
 

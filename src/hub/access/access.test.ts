@@ -164,12 +164,12 @@ describe('CI', () => {
     expect(wrong()).toEqual([])
   })
 
-  it("writes Airflow's and the projects' policies and roles", () => {
+  it("writes neither Airflow's nor a project's policy or role", () => {
     for (const purpose of [{ kind: 'airflow' }, { kind: 'project', project: 'trading-eu' }] as const) {
       const { name, settings } = roleOf(ACCESS, purpose)
       for (const operation of ['create', 'update', 'delete'] as const) {
-        allow(operation, `sys/policies/acl/${name}`, { policy: 'x' })
-        allow(operation, `auth/approle/role/${name}`, settings as Data)
+        deny(operation, `sys/policies/acl/${name}`, { policy: 'x' })
+        deny(operation, `auth/approle/role/${name}`, settings as Data)
       }
     }
     expect(wrong()).toEqual([])

@@ -11,10 +11,11 @@ const FAILING = [{ ...ALERTS.find(({ name }) => name === 'PlenumLookupsFailing')
 
 async function receiver() {
   const state = { status: 200, texts: [] as string[] }
-  const server = createServer(async (request, response) => {
-    const { text } = await json(request)
-    if (state.status === 200) state.texts.push(text)
-    response.writeHead(state.status).end()
+  const server = createServer((request, response) => {
+    void json(request).then(({ text }) => {
+      if (state.status === 200) state.texts.push(text)
+      response.writeHead(state.status).end()
+    })
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())

@@ -153,7 +153,13 @@ const OWN_UID = process.getuid?.() ?? 0
 export function placedFiles({ folder, uid, files, compose, writer, server }: Delivery): PlacedFile[] {
   const own = files.map(({ name, text, role }) => {
     const isPrivate = role !== undefined && compose === undefined
-    return { path: join(folder, name), text, role, uid: isPrivate ? uid : OWN_UID, mode: isPrivate ? SECRET_MODE : 0o644 }
+    return {
+      path: join(folder, name),
+      text,
+      role,
+      uid: isPrivate ? uid : OWN_UID,
+      mode: isPrivate ? SECRET_MODE : 0o644,
+    }
   })
   return [...own, ...(writer ? placedFiles({ ...writer, uid, compose }) : []), ...(server ? placedFiles(server) : [])]
 }

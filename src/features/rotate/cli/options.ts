@@ -12,10 +12,6 @@ function parseAfter(text: string): number {
 }
 
 export const ROTATE_OPTIONS = {
-  '--every <time>': {
-    help: "write the entry's rule into plenum.yaml, with this period, instead of rotating",
-    conflicts: ['due', 'check', 'tested', 'wait', 'after', 'retired', 'abandon', 'schedule'],
-  },
   '--due': { help: 'rotate all entries that are due or unfinished', conflicts: ['wait', 'retired', 'abandon'] },
   '--check': {
     help: 'test that the stored values still work, without rotating',
@@ -32,7 +28,11 @@ export const ROTATE_OPTIONS = {
   ...DRY_RUN,
   ...YES,
   ...AUDIT_LOG,
-  ...scheduleOptions('hour'),
+  ...scheduleOptions(),
+  '--every <period>': {
+    help: 'with an id: write its rule into plenum.yaml, such as 90d, instead of rotating; with --schedule: how often the timer runs (default: hour)',
+    conflicts: ['check', 'tested', 'wait', 'after', 'retired', 'abandon'],
+  },
   ...OVERWRITE_ROLE,
 } as const
 export type RotateFlags = Flags<typeof ROTATE_OPTIONS>

@@ -20,6 +20,7 @@ import { writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RotateFlags } from './options.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { type Period, PERIODS } from '../../../core/schedule/periods.ts'
 import { draftRule } from '../write-rule.ts'
 
 const SET_UP = 'run this command with the `operator` role'
@@ -86,6 +87,9 @@ async function writeRule(
 }
 
 function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<number> {
+  const periods = Object.keys(PERIODS) as Period[]
+  const every = periods.find((one) => one === (options.every ?? 'hour'))
+  if (every === undefined) throw usageError('a timer cannot run at that period', `pass --every ${periods.join(', ')}`)
   const setUp = (account: PlatformLogin | undefined, preview: Preview | undefined): Promise<boolean> =>
     interruptible(async (signal) => {
       const how = { observer: screen, signal, preview }
@@ -107,7 +111,7 @@ function schedule(hub: OpenHub, options: RotateFlags, screen: Screen): Promise<n
     login: { role: 'rotate', fix: SET_UP, setUp },
     pod: { folder: needOfFolder(hub, options) },
   } as const
-  return writeSchedule(job, options, screen)
+  return writeSchedule(job, { ...options, every }, screen)
 }
 
 function needOfFolder({ hub }: OpenHub, { auditLog = [] }: RotateFlags): string | undefined {
