@@ -16,6 +16,7 @@ import { FileEdits } from './file-edits.ts'
 import { storedEnvName, externalLine } from '../../hub/env-var-entry.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { keysInProject, pathInOverrides, pathInProject } from '../../hub/edit/declaration-path.ts'
+import { setOverride } from '../../hub/edit/yaml-edit.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { valueAt } from '../../hub/value.ts'
 import { isDevelopment } from '../../hub/local-vault.ts'
@@ -89,7 +90,7 @@ export function declareNew(
   const isShared =
     isEverywhere || !isOwn || valueAt(written, ['to']) !== undefined || !findProject(hub.projects, project)
   const place = isShared ? pathInProject(hub, project, keys) : pathInOverrides(hub, environment, project, keys)
-  edits.edit(place.file, (text) => setValue(text, place.keys, written))
+  edits.edit(place.file, (text) => setOverride(text, place.keys, written))
   for (const one of isEverywhere ? places : []) edits.edit(one.file, (text) => withoutOverride(text, one.keys))
 }
 

@@ -25,6 +25,6 @@ export function draftEnvironment({ path, cluster }: ClusterFiles, options: Confi
   // Without the key, a hub has an embedded `dev`.
   if (declared === undefined && options.environment !== 'dev')
     edits.edit(found.file, (text) => setValue(text, ['environments', 'dev'], { vault: 'embedded' }))
-  edits.edit(found.file, (text) => setValue(text, keys, { vault }))
+  edits.edit(found.file, (text) => setValue(text, [...keys, 'vault'], vault))
   return edits
 }

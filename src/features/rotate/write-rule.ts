@@ -6,14 +6,8 @@ import { FileEdits } from '../../core/entries/file-edits.ts'
 import { type EntryOptions, inSession, nameOf } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import {
-  decidingPath,
-  type DeclaredEntry,
-  overridePath,
-  type RotationRule,
-  setValue,
-  writtenAt,
-} from '../../hub/index.ts'
+import { decidingPath, type DeclaredEntry, overridePath, type RotationRule, writtenAt } from '../../hub/index.ts'
+import { setOverride } from '../../hub/edit/yaml-edit.ts'
 import { suggestDeclaration, withSuggestion } from './declaration.ts'
 import { rotatableFields } from './subject.ts'
 
@@ -47,7 +41,7 @@ export function draftRule(open: OpenHub, name: string, every: string, options: E
     const isOwn = declared.override?.isOnlyHere === true || (hub.environments.size > 1 && suggestion.isWhole)
     const { file, keys } = isOwn ? overridePath(hub, declared, environment) : decidingPath(hub, declared, 'rotate')
     const edits = new FileEdits(session)
-    edits.edit(file, (text) => setValue(text, keys, withSuggestion(entry, writtenAt(text, keys), suggestion)))
+    edits.edit(file, (text) => setOverride(text, keys, withSuggestion(entry, writtenAt(text, keys), suggestion)))
     const isSame = (one: DeclaredEntry): boolean => one.path === declared.path
     const by = edits.result().hub.entries.find(isSame)?.rotate?.by
     return { edits, title: titleOf(entry), name: nameOf(session, entry), by, isOverride: isOwn }

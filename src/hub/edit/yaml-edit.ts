@@ -33,6 +33,21 @@ export function setValue(text: string, keys: Keys, value: Json | undefined): str
   return checked(setUnchecked(parsed, keys, value), expected)
 }
 
+/** Like `setValue`, but first turns an environment that is written in braces on one line into a block. @throws {NotEditable} */
+export function setOverride(text: string, keys: Keys, value: Json): string {
+  const place = keys[0] === 'environments' ? find(parseText(text), keys.slice(0, 2)) : undefined
+  const own = place?.item.value
+  if (place === undefined || place.map.flow === true || !isMap(own) || own.flow !== true || own.anchor !== undefined)
+    return setValue(text, keys, value)
+  const [start, end] = [startOf(place.item.key), endOf(text, own)]
+  if (text.slice(start, end).includes('\n')) return setValue(text, keys, value)
+  const indent = `${text.slice(lineEndBefore(text, start), start)}  `
+  const lines = (own.items as Item[]).map((one) => indent + text.slice(startOf(one.key), endOf(text, one)))
+  const lineEnd = lineEndAfter(text, end)
+  const block = splice(text, afterColon(text, place.item.key), lineEnd, text.slice(end, lineEnd) + lines.join(''))
+  return setValue(checked(block, plainOf(parseText(text))), keys, value)
+}
+
 /** Like `setValue` for many keys of one mapping, or keys below them, at the cost of one edit. @throws {NotEditable} */
 export function setValues(text: string, parent: Keys, values: readonly (readonly [Keys, Json])[]): string {
   if (values.length === 0) return text

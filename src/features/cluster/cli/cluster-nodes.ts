@@ -68,8 +68,10 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
             ),
           ].join('\n  '),
   )
-  screen.say('add this to plenum.yaml:')
-  screen.print(environmentText(requireClusterFolder(options), options))
+  if (edits === undefined) {
+    screen.say('plenum.yaml must have this environment:')
+    screen.print(environmentText(requireClusterFolder(options), options))
+  }
   screen.document({ folder: planned.path, cluster, written, replaced })
   return 0
 }
