@@ -41,7 +41,7 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     adoptHint(),
   ],
   unlisted: [
-    `run ${plenum('apply')} to publish it. If Airflow had no variable before, or has an earlier release's files, also run ${plenum('up')} (on a joined host, join again). Then restart Airflow`,
+    `run ${plenum('apply')} to publish it. If Airflow had no variable before, or has an earlier release's files, also run ${plenum('up')}, unless its host has joined. Then restart Airflow`,
     `run ${plenum('apply')} to publish it. If the pods had no variable before, or have an earlier release's files, also ${adoptHint()}`,
   ],
   removeRows: [
@@ -53,7 +53,7 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     `${removeOld()}, then upgrade the release`,
   ],
   deliverWriter: [
-    `run ${plenum('up')} (on a joined host, pull and join again), and restart Airflow. Under Compose, run \`docker compose up -d\`, and if that does not help, ${plenum('adopt --allow-dirty')} first`,
+    `run ${plenum('up')} (for a joined host, pull there and apply), and restart Airflow. Under Compose, run \`docker compose up -d\`, and if that does not help, ${plenum('adopt --allow-dirty')} first`,
     adoptHint(),
   ],
   writerLogin: [`run ${plenum('up')} (on a joined host, join again)`, `run ${plenum('apply')}`],

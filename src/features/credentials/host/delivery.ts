@@ -51,6 +51,8 @@ export interface Followed {
   readonly at: number
   /** When the timer last changed a file that Airflow reads at its start, by this machine's clock. */
   readonly changedAt?: number | undefined
+  /** Under Compose: when `join` pointed the clone at this host's files. */
+  readonly joinedAt?: number | undefined
   /** A later order that the host did not take, and why. */
   readonly refused?: { readonly at: number; readonly why: string } | undefined
   readonly starters: readonly Starter[]
@@ -87,6 +89,7 @@ const DETAILS = z.intersection(
 const FOLLOWED = z.object({
   at: z.number(),
   changedAt: z.number().optional(),
+  joinedAt: z.number().optional(),
   refused: z.object({ at: z.number(), why: z.string() }).optional(),
   starters: z.array(z.object({ pythonPath: z.string().optional(), isServer: z.boolean() })),
 })

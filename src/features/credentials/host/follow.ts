@@ -92,7 +92,7 @@ export function takeFiles(loginFile: string, order: HostOrder, signal: AbortSign
     for (const { file } of envs)
       if (!next.compose?.envs.some((one) => one.file === file)) rmSync(join(envFolder, file), { force: true })
     const changedAt = isChanged ? Date.now() : followed.changedAt
-    const taken = { at: order.at, changedAt, starters: followed.starters }
+    const taken = { ...followed, at: order.at, changedAt, refused: undefined }
     writeDurably(deliveryFile(loginFile), deliveryText({ ...next, followed: taken }))
     return isChanged
   })

@@ -141,7 +141,8 @@ export function joinCompose(
     const compared = plan.isFirst ? await requireHostUnchanged(redeemed, { clone, today }, options) : undefined
     const { files, checks } = await envFilesOf(plan, redeemed, compose, options)
     files.push(hostFile(layout.servedFile, 0o644, servedText(host)))
-    const followed = { at: redeemed.details.orderedAt, starters: [] }
+    const joinedAt = plan.isFirst || plan.wasInUse ? Date.now() : undefined
+    const followed = { at: redeemed.details.orderedAt, joinedAt, starters: [] }
     const delivery = { ...forCompose(layout, compose), uid: account.uid, followed }
     await install(withLogins(layout, redeemed, delivery, [], files), async () =>
       asAccount(account, () => writeLinks(host.folder, host.environment, hostLinks(host), host.writer)),

@@ -24,6 +24,8 @@ interface Expected extends Pick<HostLookups, 'folders'> {
   readonly restart?: string | undefined
 }
 
+const NEXT_REPORT = 'If you just have, the host reports again within a minute'
+
 /** Every lookup is written to the audit log, so a large hub is covered over several runs. */
 const LOOKUPS_PER_RUN = 50
 
@@ -91,7 +93,7 @@ function ofLookup(
   if (delivery === 'skipped' || (asksApiServer && subject.startsWith('option:'))) return []
   if (source === 'vault')
     return delivery === 'old'
-      ? [{ state: 'problem', message: 'Airflow runs with an old value, or none', hint: restartHint(restart) }]
+      ? [{ state: 'problem', message: 'Airflow runs with an old value, or none', hint: `${restartHint(restart)}. ${NEXT_REPORT}` }]
       : []
   const cause = failure && explainFailure(failure)
   const message = [EFFECTS[source], cause?.message ?? []].flat().join(': ')

@@ -19,7 +19,7 @@ import { blocked } from '../../../core/workloads/launcher.ts'
 import { oldVariables } from '../../../core/workloads/outdated-values.ts'
 import { readSecretVersions, serverTime } from '../../../vault/index.ts'
 import { LOGIN_TEST } from './check.ts'
-import { readDelivery, type Followed } from './delivery.ts'
+import { readDelivery } from './delivery.ts'
 import type { EnvTexts } from './project-env.ts'
 import { type NamedAnswer, nextLookups, reloadsLogin, reportedFindings } from './report-findings.ts'
 import { findHostWorkloads, type HostWorkloads } from './workloads.ts'
@@ -104,6 +104,11 @@ async function askAirflow(
   } = await findHostWorkloads(login, delivery, signal).catch(
     (error: unknown): HostWorkloads => blocked('failed', messageOf(error), "check Airflow's services"),
   )
+  const { refused, changedAt = 0 } = delivery.followed ?? {}
+  const refusals = refused === undefined ? [] : [refusedFinding(refused.why)]
+  // What fails now may work after the restart, which the report would outlast.
+  if (startedAt < changedAt)
+    return { findings: [...refusals, restartFinding(restart)], containers, hasAnswer: false, reloads: false }
   const answers: NamedAnswer[] = []
   for (const workload of workloads) {
     const answer = await runProbe(workload, { key: fingerprintKey(), lookups: [LOGIN_TEST, ...ids] }, { signal })
@@ -115,7 +120,7 @@ async function askAirflow(
   const url = String(parseRecord(delivery.files.find(({ name }) => kwargs.endsWith(`/${name}`))?.text ?? '')?.['url'])
   const hasLostLogin = startedAt < statSync(kwargs).mtimeMs && !waiting.includes(role)
   const findings = [
-    ...orderFindings(delivery.followed, startedAt, restart),
+    ...refusals,
     ...reportedFindings(answers, obstacles, { url, folders: login.lookups?.folders ?? [], hasLostLogin, restart }),
   ]
   const isRunning = startedAt < Infinity || obstacles.length === 0
@@ -130,18 +135,14 @@ async function askAirflow(
   }
 }
 
-function orderFindings(
-  followed: Followed | undefined,
-  startedAt: number,
-  restart: string | undefined,
-): ReportedFinding[] {
-  const { refused, changedAt = 0 } = followed ?? {}
-  const found: [message: string, hint: string][] = []
-  if (refused !== undefined)
-    found.push([`Airflow keeps its earlier files, because ${refused.why}`, 'fix the cause, and invite the host again'])
-  if (startedAt < changedAt)
-    found.push(['Airflow started before its files changed', restart ? `run \`${restart}\`` : 'restart Airflow'])
-  return found.map(([message, hint]) => ({ state: 'problem', message, hint }))
+function refusedFinding(why: string): ReportedFinding {
+  const message = `Airflow keeps its earlier files, because ${why}`
+  return { state: 'problem', message, hint: 'fix the cause, and invite the host again' }
+}
+
+function restartFinding(restart: string | undefined): ReportedFinding {
+  const how = restart === undefined ? 'restart Airflow' : `run \`${restart}\``
+  return { state: 'not-checked', message: "Airflow's new files need a restart", hint: `${how}, unless you just have` }
 }
 
 /** A list includes deleted entries. They are dropped last, because a pipeline may delete one during the lookups. */

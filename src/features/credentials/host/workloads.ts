@@ -26,7 +26,12 @@ export interface HostWorkloads extends FoundWorkloads {
 
 /** @throws {CommandError} */
 export function findHostWorkloads(login: HostLogin, delivery: Delivery, signal: AbortSignal): Promise<HostWorkloads> {
-  return delivery.compose === undefined ? findServices(delivery) : findContainers(login, signal)
+  return delivery.compose === undefined ? findServices(delivery) : findContainers(login, delivery, signal)
+}
+
+/** A new process would say nothing about the running ones. */
+function beforeRestart(how: string): FoundWorkloads {
+  return blocked('not-running', 'no lookups since `join`: they follow a restart of Airflow', `${how}, unless you just have`)
 }
 
 async function findServices(delivery: Delivery): Promise<HostWorkloads> {
@@ -37,13 +42,7 @@ async function findServices(delivery: Delivery): Promise<HostWorkloads> {
   const isOwn = (pid: number): boolean =>
     [uid, server?.uid].some((one) => readProcFile(pid, 'status').includes(`\nUid:\t${one}\t`))
   const startedAt = Math.min(...airflowProcesses().flatMap((one) => (isOwn(one.pid) ? one.startedAt : [])))
-  // A new process would say nothing about the running ones.
-  if (startedAt < since)
-    return blocked(
-      'not-running',
-      'no lookups since `join`: they follow a restart of Airflow',
-      'restart Airflow, unless you just have',
-    )
+  if (startedAt < since) return beforeRestart('restart Airflow')
   const running = services.filter(({ pid }) => pid !== 0)
   const targets: CheckTarget[] = services.length === 0 ? [userTarget(account, file, given)] : []
   // If none runs, the lookups may show why.
@@ -60,7 +59,7 @@ async function findServices(delivery: Delivery): Promise<HostWorkloads> {
 }
 
 /** Reads only Docker's labels, and nothing in the clone. */
-async function findContainers(login: HostLogin, signal: AbortSignal): Promise<HostWorkloads> {
+async function findContainers(login: HostLogin, { followed }: Delivery, signal: AbortSignal): Promise<HostWorkloads> {
   const { airflowFolder } = layoutOf(login)
   const clone = readServed(airflowFolder)?.folder ?? airflowFolder
   const docker = findDocker(airflowFolder, { PATH: SYSTEM_PATH }, signal)
@@ -70,9 +69,12 @@ async function findContainers(login: HostLogin, signal: AbortSignal): Promise<Ho
   const owner = { folders: [clone], environment: login.environment, teams: new Map() }
   const isInCheckout = (folder: string): boolean => isInside(clone, folder)
   const running = containers.filter((one) => one.isRunning && isInCheckout(one.project.folder) && componentOf(one))
+  const startedAt = Math.min(...running.map((one) => one.startedAt))
   return {
-    ...chosenWorkloads(docker, containers, { owner, location: {}, others: [], isInCheckout }),
-    startedAt: Math.min(...running.map(({ startedAt }) => startedAt)),
+    ...(startedAt < (followed?.joinedAt ?? 0)
+      ? beforeRestart(`run \`docker compose up -d --force-recreate\` in ${clone}`)
+      : chosenWorkloads(docker, containers, { owner, location: {}, others: [], isInCheckout })),
+    startedAt,
     containers: containers.filter((one) => isInCheckout(one.project.folder)),
   }
 }
