@@ -80,12 +80,12 @@ export const APPLY = {
   },
   'airflow-pages': {
     happened: "Airflow's Connections and Variables pages do not list Vault's entries, although this version could",
-    fix: 'run `plenum upgrade`, then `plenum up` (on a joined host, join again), and restart the API server',
+    fix: 'run `plenum upgrade`, then `plenum up` unless the host has joined, and restart the API server',
   },
   'airflow-writer': {
     happened:
       "connections that are saved in Airflow's UI cannot reach Vault, or a process that runs DAG code has the login that writes them",
-    fix: 'run `plenum adopt --allow-dirty`, `plenum up` and `docker compose up -d`. On a joined host, pull and join again',
+    fix: 'run `plenum adopt --allow-dirty`, `plenum up` and `docker compose up -d`. For a joined host, run `plenum apply` instead of `up`, and pull there',
   },
   'revoked-values': {
     happened: 'an entry has a value that was revoked',

@@ -31,6 +31,6 @@ export async function publishName(session: Session, { hub, project, names, isEdi
     return [`your login may not publish names, so ${name} waits for the next ${plenum('apply')}: commit plenum.yaml`]
   if (!isFirst || session.target.kind !== 'remote' || declaredLists(hub, project).size === 0) return []
   return [
-    `Airflow cannot learn names from this Vault yet: run ${plenum('apply')}, and give Airflow its new files once (docs/reference/environment-variables.md#the-first-variable)`,
+    `Airflow cannot learn names from this Vault yet: run ${plenum('apply')}, and give Airflow its new files once, unless its host has joined (docs/reference/environment-variables.md#the-first-variable)`,
   ]
 }

@@ -57,6 +57,6 @@ async function checkContainerEnv(context: CheckContext, env: ListedEnv): Promise
   const hint =
     served?.host === undefined
       ? `run ${plenum('up', session.environment)}`
-      : `run \`systemctl start ${hostUnitName('airflow', hub.name, environment)}\` as root, or join again if env_vars has changed`
+      : `run \`systemctl start ${hostUnitName('airflow', hub.name, environment)}\` as root, and ${plenum('apply')} if env_vars has changed`
   return [problem(`${what} is ${found === 'missing' ? found : 'outdated'}`, hint)]
 }

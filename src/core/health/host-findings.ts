@@ -108,7 +108,7 @@ function ofHost({ host, report, order, hasReported }: KnownHost, at: Situation):
     ...ofReport(host, report, at),
   ]
   const { answeredAt = report.at } = report
-  if (answeredAt < report.at && !isLongAgo(answeredAt) && findings.every(({ state }) => state !== 'problem'))
+  if (answeredAt < report.at && !isLongAgo(answeredAt) && findings.every(({ state }) => state === 'not-checked'))
     findings.push(note('Airflow has stopped answering', findings[0]?.hint ?? journal))
   return findings.map((one) => ({
     ...one,

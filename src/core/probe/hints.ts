@@ -56,7 +56,7 @@ const advice = (): Readonly<Record<Topic, readonly [usual: string, forPods: stri
     `run ${plenum('up')} (for a joined host, pull there and apply), and restart Airflow. Under Compose, run \`docker compose up -d\`, and if that does not help, ${plenum('adopt --allow-dirty')} first`,
     adoptHint(),
   ],
-  writerLogin: [`run ${plenum('up')} (on a joined host, join again)`, `run ${plenum('apply')}`],
+  writerLogin: [`run ${plenum('up')}, or ${plenum('apply')} for a joined host`, `run ${plenum('apply')}`],
   backend: [
     `under Compose, run ${plenum('adopt --allow-dirty')}. Otherwise start Airflow with ${plenum('run')}, or install the wheel plenum-airflow (docs/reference/secrets-backend.md)`,
     `${adoptHint()}. Or install the wheel plenum-airflow in the image, and set \`airflow.backend: wheel\``,

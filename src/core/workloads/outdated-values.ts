@@ -1,4 +1,5 @@
 /** Compares the variables of a service's running containers with its env file. */
+import { plenum } from '../../base/findings/command-line.ts'
 import { join } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readStoredFile } from '../../base/text/index.ts'
@@ -41,7 +42,7 @@ export function outdatedValues(
   const lacking = names.filter((name) => own.some(({ variables }) => !variables.has(name)))
   const old = expected === undefined ? [] : oldVariables(env, own, expected)
   const start = `run \`docker compose up -d ${service}\``
-  const joined = open.served?.host === undefined ? '' : `, and join again with an invitation for --project ${project}`
+  const joined = open.served?.host === undefined ? '' : `, and that the operator has run ${plenum(`credentials assign ${project} --host NAME`)}`
   const found = []
   if (lacking.length > 0)
     found.push({

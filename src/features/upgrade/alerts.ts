@@ -24,7 +24,7 @@ export async function listAlerts({ options }: UpgradeContext): Promise<UpgradeSt
       withAlerts(new FileEdits(reopenHub(open, 'unchecked')), ids).write()
       return [
         `Commit ${shown(file)}.`,
-        `Give Airflow the alerts' entries: run ${plenum('up')}, invite a joined host again, or update the Helm release.`,
+        `Give Airflow the alerts' entries: run ${plenum('up')}, or update the Helm release. For a joined host, see docs/operate/upgrade.md#restart-airflow.`,
       ]
     },
   }

@@ -175,7 +175,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
     async function emptySecrets(said: string): Promise<void> {
       await run(said.match(/kubectl -n \S+ patch secret .*/g).join('\n'))
       const { items } = JSON.parse(await run('k get secret by-hand whole owned -o json'))
-      expect(items.map(({ data }) => Object.keys(data ?? {}))).toEqual([[], [], ['key']])
+      expect(items.map(({ data = {} }) => data)).toEqual([{ key: '', uri: '' }, {}, { key: expect.any(String) }])
       expect(JSON.stringify(items)).not.toContain(btoa('Hand-7Hq2xP'))
       const inScheduler = 'k exec deployment/airflow-scheduler -c scheduler -- env -u WHOLE_API_KEY'
       expect(await run(`${inScheduler} python -c '${SHOW_THEM}'`)).toContain(

@@ -56,7 +56,8 @@ function* secretVariableItems({ survey: { live, release, code }, project, env, o
       imported.has(name) || env.moves.some((one) => one.name === name) ? name : [],
     )
     const held = env.held.filter((one) => all.some(({ name }) => name === one.name))
-    const data = Object.fromEntries(leaving.map(({ key }) => [key, null]))
+    // After a rollback, pods need each key that they name.
+    const data = Object.fromEntries(leaving.map(({ key, isNamed }) => [key, isNamed ? '' : null]))
     const patch = JSON.stringify({ data, metadata: { annotations: { [LAST_APPLIED]: null } } })
     const naming = code.flatMap(({ path, text }) =>
       text.includes(secret) && !project.deployment.files.includes(path) ? path : [],
@@ -66,7 +67,7 @@ function* secretVariableItems({ survey: { live, release, code }, project, env, o
       yield [
         'notes',
         'value',
-        `After the upgrade, delete the old keys from the Secret ${secret}, and from whatever creates it${see}. Earlier revisions may not start without them`,
+        `After the upgrade, erase the old values in the Secret ${secret}, and in whatever creates it${see}. Keep the empty keys, which a rollback needs`,
         `kubectl -n ${release?.namespace} patch secret ${secret} -p ${shellQuote(patch)}`,
       ]
     else if (copied.length > 0)

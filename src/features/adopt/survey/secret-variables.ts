@@ -10,9 +10,13 @@ import { otherSecretUser, type SecretKey } from '../model/chart/secret-users.ts'
 
 export interface SecretVariable extends SecretKey {
   readonly value: Sensitive<string>
+  /** Whether the pods name the key, and so cannot start without it. Otherwise they load the whole Secret. */
+  readonly isNamed: boolean
   /** A workload that needs the key even if Airflow gets the variable from Vault. */
   readonly otherUser: string | undefined
 }
+
+type Place = Pick<SecretVariable, 'secret' | 'key' | 'isNamed'>
 
 /** The chart sets these itself. */
 const OF_CHART = /^AIRFLOW__|^AIRFLOW_CONN_AIRFLOW_DB$/
@@ -46,16 +50,16 @@ export async function readSecretVariables(
 async function keysOf(
   { main: { container } }: AirflowWorkload,
   { readData }: FoundRelease,
-): Promise<Map<string, Omit<SecretKey, 'name'>>> {
-  const keys = new Map<string, Omit<SecretKey, 'name'>>()
+): Promise<Map<string, Place>> {
+  const keys = new Map<string, Place>()
   for (const { prefix = '', secretRef } of container.envFrom ?? [])
     if (secretRef !== undefined)
       for (const key of Object.keys((await readData('secret', secretRef.name)).reveal() ?? {}))
-        keys.set(prefix + key, { secret: secretRef.name, key })
+        keys.set(prefix + key, { secret: secretRef.name, key, isNamed: false })
   for (const { name, valueFrom } of container.env) {
     const reference = valueFrom?.secretKeyRef
     if (reference === undefined) keys.delete(name)
-    else keys.set(name, { secret: reference.name, key: reference.key })
+    else keys.set(name, { secret: reference.name, key: reference.key, isNamed: true })
   }
   return keys
 }

@@ -108,7 +108,7 @@ async function askAirflow(
   const refusals = refused === undefined ? [] : [refusedFinding(refused.why)]
   // What fails now may work after the restart, which the report would outlast.
   if (startedAt < changedAt)
-    return { findings: [...refusals, restartFinding(restart)], containers, hasAnswer: false, reloads: false }
+    return { findings: [...refusals, ...restartFindings(restart)], containers, hasAnswer: false, reloads: false }
   const answers: NamedAnswer[] = []
   for (const workload of workloads) {
     const answer = await runProbe(workload, { key: fingerprintKey(), lookups: [LOGIN_TEST, ...ids] }, { signal })
@@ -140,9 +140,13 @@ function refusedFinding(why: string): ReportedFinding {
   return { state: 'problem', message, hint: 'fix the cause, and invite the host again' }
 }
 
-function restartFinding(restart: string | undefined): ReportedFinding {
+function restartFindings(restart: string | undefined): ReportedFinding[] {
   const how = restart === undefined ? 'restart Airflow' : `run \`${restart}\``
-  return { state: 'not-checked', message: "Airflow's new files need a restart", hint: `${how}, unless you just have` }
+  const hint = `${how}, unless you just have`
+  return [
+    { state: 'note', message: 'Airflow needs a restart to use its new files', hint },
+    { state: 'not-checked', message: 'no lookups until that restart', hint },
+  ]
 }
 
 /** A list includes deleted entries. They are dropped last, because a pipeline may delete one during the lookups. */

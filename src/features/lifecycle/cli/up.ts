@@ -169,7 +169,7 @@ function upJoined(options: UpFlags, screen: Screen): number {
   screen.say(`this host has joined ${environment}: .plenum/compose links to the files that its timer writes`)
   screen.warn(
     'plenum.yaml was not applied, and nothing was checked',
-    `run ${plenum('apply', hub.environment)} where you have a login. If env_vars has changed, join again`,
+    `run ${plenum('apply', hub.environment)} where you have a login`,
   )
   screen.document({ hub: hub.hub.name, environment, compose: { environment } })
   return 0
