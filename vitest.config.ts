@@ -49,6 +49,7 @@ const ALSO_ON_VAULT = [
   'entries',
   'export',
   'host-logins',
+  'host-orders',
   'external',
   'external-login',
   'hubs-at-once',
@@ -141,6 +142,7 @@ const ALSO_ON_OPENBAO = [
   'test/core/connect.test.ts',
   'test/features/entries/changes.test.ts',
   'test/features/credentials/host-logins.test.ts',
+  'test/features/credentials/host-orders.test.ts',
   'test/features/revoke/exposures.test.ts',
   'test/server/{approle,audit,kv-listing,kv1,leases,security-requests,security-tokens,vault-api}.test.ts',
 ]

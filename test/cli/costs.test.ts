@@ -58,7 +58,7 @@ describe.each([50, 2000])('with %i entries', (entries) => {
     ['exec -- true', 127, { pages: 0, requests: 3, processes: 1 }],
     ['run -- true', 200, { pages: 1, requests: 4, processes: 1 }],
     // The check for drift opens the hub again, and reads every value.
-    ['status', 425, { pages: 2 * pages, requests: entries + 63, processes: 0 }],
+    ['status', 425, { pages: 2 * pages, requests: entries + 64, processes: 0 }],
   ])('%s', async (command, maxModules, expected) => {
     const { modules, ...counts } = await costsOf(command)
     expect(counts).toEqual(expected)

@@ -229,8 +229,10 @@ describe('a command that is printed while working on staging', () => {
     expect((await staging('apply', '--yes')).status).toBe(0)
     const { stdout, stderr } = await staging('add', 'env', 'API_KEY', '--yes')
     const commands = commandsIn(stdout + stderr)
-    expect(commands).toContainEqual(['set', 'API_KEY', '-e', 'dev'])
+    expect(commands).toContainEqual(['remove', 'API_KEY', '-e', 'staging'])
     expect(commands.filter((words) => !words.includes('-e'))).toEqual([])
+    const inDev = await plenum(place, ['add', 'env', 'OTHER_KEY', '--yes', '-e', 'dev'], { input: 'of-dev' })
+    expect(commandsIn(inDev.stdout + inDev.stderr)).toContainEqual(['set', 'OTHER_KEY', '-e', 'staging'])
   })
 
   it("is not changed if it is part of the user's own text", async () => {

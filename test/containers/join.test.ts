@@ -119,6 +119,57 @@ sed -i 's#^ExecStart=.*#ExecStart=/opt/start#' /etc/systemd/system/airflow.servi
   expect(await status()).toContain('missing or overridden in airflow.service')
 })
 
+/** Orders the package of an earlier release, which has more text in its backend. */
+const orderOlder = (text: string) => `node --input-type=module <<'END'
+const from = (path) => import('/usr/local/lib/node_modules/plenum/dist/' + path + '.js')
+const [{ openHub }, { silent }, { inSession }, { digestOfFiles, hostOrder, orderedFiles }, { readRecord }, { writeOrder }] = await Promise.all(
+  ['core/runtime/open-hub', 'core/runtime/observer', 'core/entries/find', 'core/hosts/order', 'core/records/vault-record', 'core/reconcile/host-orders'].map(from))
+await inSession(openHub({}, silent, 'unchecked'), { observer: silent, signal: AbortSignal.timeout(60000) }, 'change', async (session) => {
+  const host = 'airflow.example.com'
+  const [order, files] = [(await readRecord(hostOrder(host), session)).content, (await readRecord(orderedFiles(host), session)).content]
+  files.files.find(({ name }) => name === 'plenum_airflow/backend.py').text += '${text}'
+  await writeOrder(session, { host, files, order: { ...order, release: '0.0.9', digest: digestOfFiles(files) } })
+})
+END`
+
+it('follows the operator without another invitation, and keeps its package if Airflow fails with the next', async ({
+  skip,
+}) => {
+  skip(NO_HOSTS !== undefined, NO_HOSTS)
+  const site = newSite()
+  onTestFinished(site.remove)
+  const [host] = await site.start({ airflow: ['airflow', 'openbao'] })
+  await host.run(`${SET_UP.replace(/ +env_vars: .*\n/, '')}; rm /etc/default/airflow
+    plenum credentials invite --host airflow.example.com | plenum credentials join --yes; systemctl restart airflow`)
+  const status = () => statusOn(host)
+  await expect.poll(status, PATIENT).toContain('lookups succeeded')
+  const scheduler = async () => (await host.run('systemctl show -P MainPID airflow')).stdout
+  const first = await scheduler()
+
+  await host.run('printf made-up-first | plenum set FIRST_KEY --yes; plenum apply --yes')
+  await expect.poll(status, PATIENT).toMatch(/needs a restart.*systemctl restart airflow.service/)
+  expect([await scheduler(), await status()]).toEqual([first, expect.not.stringContaining('lookups succeeded')])
+  await host.run('systemctl restart airflow')
+  await expect.poll(status, PATIENT).toContain('lookups succeeded')
+  const read = () =>
+    host.asAirflow(`/home/airflow/.local/bin/python -c 'import airflow, os; print(os.environ["FIRST_KEY"])'`)
+  expect((await read()).stdout).toContain('made-up-first')
+
+  const backend = async () => (await host.run(`cat /etc/${UNIT}/plenum_airflow/backend.py`)).stdout
+  const own = await backend()
+  await host.run(`${orderOlder('# older')}\n${TIMER}; plenum apply --yes; ${TIMER}`)
+  expect(await backend()).toBe(`${own}# older`)
+  await host.run(`${orderOlder('\\nraise ImportError()')}\n${TIMER}`)
+  expect(await backend()).toBe(`${own}# older`)
+  expect(await status()).toContain('keeps its earlier files, because a trial start failed')
+  expect((await read()).stdout).toContain('made-up-first')
+
+  await host.run(`plenum upgrade --yes; ${TIMER}; systemctl restart airflow`)
+  expect(await backend()).toBe(own)
+  await expect.poll(status, PATIENT).toContain('lookups succeeded')
+  expect(await status()).not.toContain('earlier files')
+})
+
 const API_SERVER = `useradd --create-home web; rm /etc/default/airflow
 sed -e 's/^User=.*/User=web/' -e 's/airflow scheduler/airflow api-server/' -e 's,AIRFLOW_HOME=/home/airflow,AIRFLOW_HOME=/home/web,' \\
   -e '/^User/a Environment=PYTHONUSERBASE=/home/airflow/.local' /etc/systemd/system/airflow.service >/etc/systemd/system/api.service
@@ -245,11 +296,12 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
     stdout: expect.stringContaining('secret:shop/'),
     stderr: expect.stringContaining('env files keep their values'),
   })
-  expect((await join('')).stderr).toMatch(/take away.*role project-shop/)
-  const narrower = await join('airflow', '--compose /srv/hub --overwrite')
+  await host.run(`plenum credentials assign bank --host airflow.example.com; ${TIMER}`)
+  expect(await envOf('teller@bank')).toMatch(/^CODE=".+"\n$/)
+  expect((await join('--project bank')).stderr).toMatch(/take away.*role project-shop/)
+  const narrower = await join('airflow --project bank', '--compose /srv/hub --overwrite')
   expect(narrower.status, narrower.stderr).toBe(0)
-  expect((await host.run(`ls /var/lib/${UNIT}`)).stdout).not.toMatch(/api-server|writer/)
-  expect((await inClone('cat .plenum/compose/api-server*')).stdout).not.toContain('volumes')
+  expect((await host.run(`cd /var/lib/${UNIT}; ls -d *; ls api-server`)).stdout).not.toMatch(/kwargs|writer/)
   expect(await envOf('till@shop')).not.toContain('API_KEY')
   expect((await host.run('plenum credentials')).stdout).not.toMatch(/^project-shop .* host:/m)
 })

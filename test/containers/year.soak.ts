@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { alertsOn, shortenRounds, watchJournal } from './alerts.helper.ts'
 import { type Clock, fakeClock } from './clock.helper.ts'
-import { agree, blocksIn, follow, pagePart } from './guide.helper.ts'
+import { agree, blocksIn, declare, follow, pagePart } from './guide.helper.ts'
 import { type Host, newSite, type Ran } from './hosts.helper.ts'
 import { type Credential, credentialsOn } from './observer.helper.ts'
 import { NEW_CONNECTION, type Pipeline, setUpPipeline } from './pipeline.helper.ts'
@@ -164,6 +164,8 @@ beforeAll(async () => {
   // A disk of its own, which takes only as much memory as it holds.
   await server.run(`mount --mkdir --types tmpfs --options size=1g,mode=755 audit ${AUDIT_FOLDER}`)
   await prepareHub(laptop, database, { every: '90d' })
+  // A second project would need the operator once, to narrow the policies of the first.
+  await declare(laptop, { projects: { docks: {} } })
   await follow(laptop, GUIDE, { settings: SETTINGS, answer: firstLogin })
   void runReader(airflow)
   pipeline = await setUpPipeline(laptop, runner)

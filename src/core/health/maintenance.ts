@@ -7,6 +7,9 @@ import {
   redeployHint,
   UNSEEN,
 } from '../../hub/formats/heartbeat-format.ts'
+import { sentCopyPath } from '../../hub/access/record-rules.ts'
+import { readSecret } from '../../vault/index.ts'
+import { unlessDenied } from '../apply/index.ts'
 import { readRecord, type VaultRecord } from '../records/vault-record.ts'
 import { declarationsDigest, outdatedFolder } from '../schedule/declarations.ts'
 import type { CheckContext } from './context.ts'
@@ -26,8 +29,13 @@ export const HEARTBEAT: VaultRecord<Heartbeat | undefined> = {
 
 export async function checkMaintenance({ session, isCheckoutBehind }: CheckContext): Promise<Outcome> {
   const [{ content }, published] = await Promise.all([readRecord(HEARTBEAT, session), readPublished(session)])
+  const isBehind = content !== undefined && content.declarations !== (published.maintenance ?? content.declarations)
+  const { client, hub, signal } = session
+  const sent =
+    isBehind && (await unlessDenied(() => readSecret(client, hub.vault.mount, sentCopyPath(hub), { signal })))
   const expected = {
     applied: published.maintenance,
+    sentAt: typeof sent === 'object' && sent.kind === 'found' ? sent.createdAt : undefined,
     checkout: isCheckoutBehind ? undefined : declarationsDigest(session),
   }
   const { summary, findings: ofService } = maintenanceSection(content, expected, Date.now())

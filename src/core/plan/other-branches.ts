@@ -1,6 +1,6 @@
 /** Makes a plan keep what plenum.yaml does not declare, because another git branch may. Pure. */
 import { OPTION_RULE } from '../../hub/access/access-policies.ts'
-import { type Hub, layoutPolicies, namePrefix, teamCiName, URI_FIELD } from '../../hub/index.ts'
+import { type Hub, layoutPolicies, teamCiName, URI_FIELD } from '../../hub/index.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import type { Actual, Change, Desired, Plan } from './plan.ts'
 import { ENV_VARS_RULE, ENV_FOLDER_RULE } from '../../hub/access/env-var-rules.ts'
@@ -23,7 +23,7 @@ export function withUndeclaredParts(hub: Hub, desired: readonly Desired[], actua
     if (typeof wanted !== 'string' || typeof stored !== 'string' || idOf(one.address).startsWith(teamCiName(hub, '')))
       return one
     const [own, there] = [blocksOf(wanted), blocksOf(stored)]
-    const kept = otherRules(hub, own, there)
+    const kept = otherRules(own, there)
     const isSame = [...own, ...kept].sort().join() === there.toSorted().join()
     return { ...one, kept, settings: { rules: isSame ? stored : withRules(wanted, kept) } }
   })
@@ -55,11 +55,11 @@ function overlaps(kind: string, name: string, field: string): boolean {
 const blocksOf = (policy: string): string[] => policy.trimEnd().split('\n\n')
 
 /** Returns the stored rules that Plenum wrote for single paths and variables' folders that `own` lacks. A hand-written rule is drift. */
-function otherRules(hub: Hub, own: readonly string[], stored: readonly string[]): string[] {
+function otherRules(own: readonly string[], stored: readonly string[]): string[] {
   const lines = new Set([`# ${ENV_VARS_RULE}`, ...own.flatMap((block) => block.split('\n', 2))])
   return stored.filter((block) => {
     const [why = '', path = ''] = block.split('\n', 2)
-    const isPlenums = lines.has(why) || why.startsWith(`# ${OPTION_RULE}`) || why.includes(` ${namePrefix(hub)}`)
+    const isPlenums = lines.has(why) || why.startsWith(`# ${OPTION_RULE}`)
     const isKept = (isPlenums && /^path "[^*+]+"/.test(path)) || why === `# ${ENV_FOLDER_RULE}`
     return isKept && !lines.has(path)
   })

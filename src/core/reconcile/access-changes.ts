@@ -1,13 +1,18 @@
 /** Tells a change of a policy or role that only grants access from one that withdraws some. Pure. */
 import { isRoleIdle } from '../../hub/env-vars.ts'
 import { type Hub, type HubAccess, isReader, isVaultRole, locationOfRole, roleIdOf } from '../../hub/index.ts'
-import { type Actual, addressOf, type Change, idOf } from '../plan/index.ts'
+import { type Actual, addressOf, type Change, type Desired, idOf } from '../plan/index.ts'
 
 /** `needed` is a grant without which Airflow or a service does not get a declared entry. */
 export type AccessEffect = 'grant' | 'needed' | 'withdrawal'
 
-export function storedPolicy(actual: readonly Actual[], name: string): string | undefined {
-  const there = actual.find(({ address }) => address === addressOf('policy', name))
+export interface Compared {
+  readonly desired: readonly Desired[]
+  readonly actual: readonly Actual[]
+}
+
+export function policyIn(resources: readonly (Actual | Desired)[], name: string): string | undefined {
+  const there = resources.find(({ address }) => address === addressOf('policy', name))
   const rules = there?.kind === 'policy' ? there.settings['rules'] : undefined
   return typeof rules === 'string' ? rules : undefined
 }
@@ -17,7 +22,7 @@ export function effectOf(
   hub: Hub,
   access: HubAccess,
   { kind, action, address }: Change,
-  actual: readonly Actual[],
+  { desired, actual }: Compared,
 ): AccessEffect {
   if (action === 'delete' || (kind === 'role' && action !== 'create')) return 'withdrawal'
   const name = idOf(address)
@@ -26,15 +31,17 @@ export function effectOf(
   )
   const delivers = role !== undefined && (isReader(role.purpose) || role.purpose.kind === 'project')
   if (action === 'create') return delivers && !isRoleIdle(hub, role) ? 'needed' : 'grant'
-  const [before, after] = [rulesIn(storedPolicy(actual, name) ?? ''), rulesIn(access.policies.get(name) ?? '')]
-  if (!before.isSubsetOf(after)) return 'withdrawal'
-  return delivers && entriesIn(hub, [...after.difference(before)].join('\n')).length > 0 ? 'needed' : 'grant'
+  const [before, after] = [rulesIn(policyIn(actual, name)), rulesIn(policyIn(desired, name))]
+  const [added, removed] = [[...after.difference(before)], [...before.difference(after)]]
+  // Only the stored text has the deny rules of revocations.
+  if (added.some((one) => DENIAL.test(one)) || removed.some((one) => !DENIAL.test(one))) return 'withdrawal'
+  return delivers && entriesIn(hub, added.join('\n')).length > 0 ? 'needed' : 'grant'
 }
 
-/** Leaves out comments, and the deny rules of revocations. Text in any other form counts as a rule. */
-function rulesIn(policy: string): Set<string> {
+/** Leaves out comments. Text in any other form counts as a rule. */
+function rulesIn(policy = ''): Set<string> {
   const blocks = policy.replaceAll(/^#.*\n?/gm, '').split('\n\n')
-  return new Set(blocks.map((one) => one.trim()).filter((one) => one !== '' && !DENIAL.test(one)))
+  return new Set(blocks.map((one) => one.trim()).filter((one) => one !== ''))
 }
 
 const DENIAL = /^path "[^"]*" \{\s*capabilities = \["deny"\]\s*\}$/

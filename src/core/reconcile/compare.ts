@@ -183,7 +183,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)
     if (isConfined(hub.target))
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
-    if (hub.target.kind === 'remote') plan = await withoutWaitingAccess(hub, plan, actual, options)
+    if (hub.target.kind === 'remote') plan = await withoutWaitingAccess(hub, plan, { desired: goal, actual }, options)
     if (!partial && project === undefined && isMountReady(plan))
       plan = await withHostChanges(plan, { ...hub, client, signal }, options)
     return withCaution(hub, plan)

@@ -14,7 +14,7 @@ import { warn } from '../runtime/observer.ts'
 import { type OpenHub } from '../runtime/open-hub.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { effectOf, entriesIn, storedPolicy } from './access-changes.ts'
+import { type Compared, effectOf, entriesIn, policyIn } from './access-changes.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { needsUpgrade } from '../runtime/environment-record.ts'
 import { parseRoleLocation } from '../../hub/access/role-location.ts'
@@ -29,7 +29,7 @@ export interface WaitingOptions extends ExecuteOptions {
 export function withoutReordered(plan: Plan, actual: readonly Actual[], { policies }: HubAccess): Plan {
   const sorted = (text = ''): string => text.trimEnd().split('\n\n').sort().join('\n\n')
   const isReordered = ({ kind, address }: Change): boolean =>
-    kind === 'policy' && sorted(storedPolicy(actual, idOf(address))) === sorted(policies.get(idOf(address)))
+    kind === 'policy' && sorted(policyIn(actual, idOf(address))) === sorted(policies.get(idOf(address)))
   return { ...plan, changes: plan.changes.filter((one) => !isReordered(one)) }
 }
 
@@ -37,7 +37,7 @@ export function withoutReordered(plan: Plan, actual: readonly Actual[], { polici
 export async function withoutWaitingAccess(
   open: OpenHub,
   plan: Plan,
-  actual: readonly Actual[],
+  compared: Compared,
   options: WaitingOptions & { readonly partial?: boolean; readonly project?: string | undefined },
 ): Promise<Plan> {
   const { hub, environment } = open
@@ -48,16 +48,21 @@ export async function withoutWaitingAccess(
   const outdated = denied.find(({ action }) => action !== 'create')
   if (outdated !== undefined && !partial && (await needsUpgrade({ ...open, client, signal })) !== false)
     throw upgradeNeeded(outdated.address.replace(':', ' '))
-  const byEffect = Map.groupBy(isCheck ? changes : denied, (one) => effectOf(hub, access, one, actual))
+  const byEffect = Map.groupBy(isCheck ? changes : denied, (one) => effectOf(hub, access, one, compared))
   const { grant = [], needed = [], withdrawal = [] } = Object.fromEntries(byEffect)
   // A check reports whatever else is not applied as a problem.
   const noted = isCheck ? grant : [...needed, ...grant]
   const blocking = isCheck ? [] : withdrawal
   const hint = `ask the hub's operator to run ${plenum('apply', environment)}`
   if (noted.length > 0) {
-    const effect = !isCheck && needed.length > 0 ? '. Until then, some entries are stored but not served' : ''
-    const addresses = noted.map(({ address }) => address)
-    warn(observer, `waiting for the operator: ${abridged(addresses, 3)}${effect}`, hint, 'apply-left-to-operator')
+    const waiting = `waiting for the operator: ${abridged(
+      noted.map(({ address }) => address),
+      3,
+    )}`
+    // Without the code, which a member's `up` keeps quiet about.
+    if (!isCheck && needed.length > 0)
+      warn(observer, `${waiting}. Until then, some entries are stored but not served`, hint)
+    else warn(observer, waiting, hint, 'apply-left-to-operator')
   }
   const blocked = [
     ...blocking.map(({ kind, address }) => ({ kind, address, text: WITHDRAWAL })),

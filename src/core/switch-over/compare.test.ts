@@ -47,3 +47,15 @@ it("the clone's user gets no digest of Vault's, and root no value", () => {
   expect(parseAnswer(answer)).toEqual({ today: { values: [value], gaps: [] } })
   expect(parseAnswer('{"today": 1}')).toBeUndefined()
 })
+
+it('accepts only the named values, and no gap', () => {
+  const [day, night] = ['day', 'night'].map((id) => ({ kind: 'variable', id }))
+  const comparison = { changed: [day], lost: [night], added: [], same: 0, gaps: [] }
+  const accepting =
+    (...acceptVault) =>
+    () =>
+      requireSameValues(comparison, CHOICES, { observer: silent, acceptVault })
+  expect(accepting('day')).toThrow(/^(?!.*day).*variable night/)
+  expect(accepting('day', 'connection:night')).toThrow('variable night')
+  expect(accepting('day', 'variable:night')).not.toThrow()
+})

@@ -42,7 +42,10 @@ export function outdatedValues(
   const lacking = names.filter((name) => own.some(({ variables }) => !variables.has(name)))
   const old = expected === undefined ? [] : oldVariables(env, own, expected)
   const start = `run \`docker compose up -d ${service}\``
-  const joined = open.served?.host === undefined ? '' : `, and that the operator has run ${plenum(`credentials assign ${project} --host NAME`)}`
+  const joined =
+    open.served?.host === undefined
+      ? ''
+      : `, and that the operator has run ${plenum(`credentials assign ${project} --host NAME`)}`
   const found = []
   if (lacking.length > 0)
     found.push({

@@ -33,6 +33,7 @@ export async function listAlert(open: OpenHub, given: string, options: EntryOpti
   edits.write()
   if (target.airflowLocation?.kubernetes !== undefined) return [updateHint(open)]
   if (hub.airflow.backend === 'wheel') return ["update Airflow's settings, and restart it"]
-  if (target.kind === 'remote') return [`run ${plenum('up', environment)}, or ${plenum('apply', environment)} for a joined host`]
+  if (target.kind === 'remote')
+    return [`run ${plenum('up', environment)}, or ${plenum('apply', environment)} for a joined host`]
   return inSession(open, options, 'add', serveAdded)
 }

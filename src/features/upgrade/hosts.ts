@@ -3,15 +3,18 @@ import { abridged } from '../../base/text/plural.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { type DueOrder, findDueOrders, writeOrder } from '../../core/reconcile/host-orders.ts'
+import { isWithoutMount } from '../../core/records/vault-record.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { openHub } from '../../core/runtime/open-hub.ts'
 import type { UpgradeContext, UpgradeStep } from './migration.ts'
 import { inVault } from './vault.ts'
 
 async function olderOrders(session: Session): Promise<DueOrder[]> {
-  return (await findDueOrders(session)).filter(
-    ({ order, stored }) => stored.release.localeCompare(order.release, 'en', { numeric: true }) < 0,
-  )
+  const due = await findDueOrders(session).catch((error: unknown) => {
+    if (isWithoutMount(error)) return []
+    throw error
+  })
+  return due.filter(({ order, stored }) => stored.release.localeCompare(order.release, 'en', { numeric: true }) < 0)
 }
 
 export async function upgradeHosts(context: UpgradeContext): Promise<UpgradeStep | undefined> {

@@ -54,7 +54,7 @@ const isInPod = (digest: string | undefined): boolean => digest?.startsWith(KUBE
 const update = (host: string, wanted: string | undefined, environment?: string): string =>
   isInPod(wanted)
     ? redeployHint(environment)
-    : `run ${plenum('apply', environment)} as the operator, and confirm the service's settings. If that has not helped in a minute, ${invite(host, environment)}`
+    : `run ${plenum('apply', environment)} as the operator, and confirm the service's settings. If it offers none, ${invite(host, environment)}`
 
 const firstPod = (environment?: string): string =>
   `${redeployHint(environment)}; if you have, see whether its pod has started with \`kubectl get pods -A -l app.kubernetes.io/name=plenum\``
@@ -98,6 +98,8 @@ function isResult(value: unknown): value is JobResult {
 /** The digests that the service's plenum.yaml must match. */
 export interface ExpectedDeclarations {
   readonly applied: string | undefined
+  /** When the operator last sent the service its settings, in Unix ms. */
+  readonly sentAt?: number | undefined
   readonly checkout?: string | undefined
   /** For the suggested commands. Default: the selected one. */
   readonly environment?: string
@@ -150,9 +152,11 @@ function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number, 
 }
 
 function outdatedOf(
-  { host, declarations }: Heartbeat,
-  { applied, checkout, environment }: ExpectedDeclarations,
+  { host, declarations, at, isStopped }: Heartbeat,
+  { applied, sentAt = 0, checkout, environment }: ExpectedDeclarations,
 ): StatusFinding[] {
+  if (sentAt > at && !isStopped)
+    return [{ state: 'not-checked', message: `the service on ${host} is taking its new settings`, hint: null }]
   if (applied !== undefined && applied !== declarations)
     return [
       problem(

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { startBetween } from '../../support/between.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
-import { openTarget } from '../../support/target.helper.ts'
+import { field, openTarget } from '../../support/target.helper.ts'
 import { withEveryLogin } from '../../support/every-login.helper.ts'
 
 /** Every apply tries these, to publish the web UI's status. */
@@ -70,6 +70,11 @@ export async function pipelineHub(first: object, settings: object = {}) {
     git: (...args: string[]) => execFileSync('git', args, { cwd: join(work, 'laptop'), stdio: 'pipe' }),
     operator,
     held,
+    async tokenOf(role: string) {
+      const { PLENUM_ROLE_ID: role_id, PLENUM_SECRET_ID: secret_id } = held(role)
+      const login = await target.request('POST', 'auth/approle/login', { token: '', body: { role_id, secret_id } })
+      return String(field(login, 'auth', 'client_token'))
+    },
     job: (login = held(), flags = '') => run('job', `ci apply -e prod --approle${flags}`, login),
     monitor: () => run('monitor', 'monitor --once -e prod --skip audit backup review verify'),
   }

@@ -1,57 +1,112 @@
-/** Projects come and go through the hub's pipeline, which cannot create their roles. */
+/** Projects come and go through the hub's pipeline, which writes no policy and no role. */
 import { expect, it, vi } from 'vitest'
 import { ANY_ID } from '../../../src/hub/access/people-policies.ts'
 import { readPolicy, writePolicy } from '../../../src/vault/index.ts'
+import { field } from '../../support/target.helper.ts'
 import { expectFailure, pipelineHub, project, succeeds } from './pipeline.helper.ts'
 
 vi.setConfig({ testTimeout: 180_000 })
 
 const [cranes, tugs, barges] = ['cranes', 'tugs', 'barges'].map(project)
 
-it('adds and removes projects with no denied write, problem or alert', async () => {
-  const hub = await pipelineHub(cranes)
-  const policy = (name: string) => readPolicy(hub.target.client, hub.prefix + name)
-  const rights = await policy('ci')
-  expect(await policy('edit-cranes')).toContain(ANY_ID)
-  for (const projects of [{ ...cranes, ...tugs }, { ...barges, ...cranes, ...tugs }, { ...barges, ...tugs }, barges]) {
-    hub.commit(projects)
-    expect(succeeds(await hub.job())).toMatchObject({ denied: [], text: expect.stringContaining('not needed yet') })
-    expect(await policy('edit-cranes')).not.toContain(ANY_ID)
+it('adds and removes projects that have no roles yet, with no denied write, problem or alert', async () => {
+  const hub = await pipelineHub({ ...cranes, docks: {} })
+  for (const added of [tugs, { ...barges, ...tugs }, barges]) {
+    hub.commit({ ...cranes, docks: {}, ...added })
+    const text = expect.stringContaining('waiting for the operator')
+    expect(succeeds(await hub.job())).toMatchObject({ denied: [], text })
     succeeds(await hub.operator('status'))
     expect(succeeds(await hub.monitor()).denied.join()).not.toContain('project-')
   }
-  for (const line of ['verify', 'credentials']) succeeds(await hub.operator(line))
-  expect([await policy('ci'), await policy('project-cranes')]).toEqual([rights, undefined])
-  expect(await policy('edit-cranes')).not.toContain('path')
-  succeeds(await hub.operator('apply --yes'))
-  expect(await policy('edit-cranes')).toBeUndefined()
+  expect(await readPolicy(hub.target.client, `${hub.prefix}project-barges`)).toBeUndefined()
+  for (const line of ['verify', 'credentials', 'apply --yes']) succeeds(await hub.operator(line))
   expect(succeeds(await hub.job()).text).not.toContain('operator')
 })
 
-it("narrows the only project's policies before it writes a new project's entries, despite leftovers", async () => {
-  const hub = await pipelineHub({ ...cranes, tugs: {} })
-  hub.commit(cranes)
-  succeeds(await hub.job())
-  expect(await readPolicy(hub.target.client, `${hub.prefix}edit-cranes`)).toContain(ANY_ID)
+it('fails the job and `status` until the operator has withdrawn a removed project', async () => {
+  const hub = await pipelineHub({ ...cranes, ...tugs, ...barges })
   hub.commit({ ...cranes, ...barges })
+  expectFailure(await hub.job(), /project-tugs +it gives access that plenum.yaml no longer does/)
+  expectFailure(await hub.operator('status'), /project-tugs/)
+  succeeds(await hub.operator('apply --yes'))
+  for (const ran of [await hub.job(), await hub.operator('status')]) succeeds(ran)
+})
+
+it("writes no entry of a second project until the operator has narrowed the first one's policies", async () => {
+  const hub = await pipelineHub(cranes)
+  const policy = () => readPolicy(hub.target.client, `${hub.prefix}edit-cranes`)
+  expect(await policy()).toContain(ANY_ID)
+  hub.commit({ ...cranes, ...barges })
+  expectFailure(await hub.job(), /edit-cranes covers the new project/)
+  expect(hub.requests.filter((one) => /(?:PUT|POST).*barges_day/.test(one))).toEqual([])
+  succeeds(await hub.operator('apply --yes'))
+  expect(await policy()).not.toContain(ANY_ID)
   succeeds(await hub.job())
-  expect(hub.requests.find((one) => /(?:PUT|POST).*(?:edit-cranes|barges_day)/.test(one))).toContain('edit-cranes')
 })
 
 it.each([
   ['a service secret', {}, { tugs: { secrets: { api: { key: { generate: {} } } } } }],
   ['isolated workers', { teams: 'apart' }, tugs],
 ])("names the operator's command for %s", async (_, settings, added) => {
-  const hub = await pipelineHub(cranes, settings)
-  hub.commit({ ...cranes, ...added })
-  const ran = await hub.job()
-  expectFailure(ran, /operator to run `plenum up/)
-  expect(ran.denied).toEqual([])
+  const hub = await pipelineHub({ ...cranes, ...barges }, settings)
+  hub.commit({ ...cranes, ...barges, ...added })
+  const text = expect.stringMatching(/not served.*operator to run `plenum apply/s)
+  expect(succeeds(await hub.job())).toMatchObject({ denied: [], text })
   expectFailure(await hub.operator('status'), /-tugs/)
   expectFailure(await hub.monitor(), /PlenumDrift/)
   succeeds(await hub.operator('up --yes'))
   succeeds(await hub.job())
   succeeds(await hub.operator('status'))
+})
+
+it('serves a new environment variable of any project without the operator', async () => {
+  const withKey = (name) => ({ [name]: { env_vars: { [`${name.toUpperCase()}_KEY`]: { generate: {} } } } })
+  const hub = await pipelineHub({ ...withKey('cranes'), tugs: {} })
+  hub.commit({ ...withKey('cranes'), ...withKey('tugs') })
+  expect(succeeds(await hub.job()).text).not.toContain('not served')
+  const token = await hub.tokenOf('airflow')
+  expect((await hub.target.request('GET', `${hub.name}/data/projects/tugs/env/TUGS_KEY`, { token })).status).toBe(200)
+})
+
+it("gives whoever has both the pipeline's and Airflow's login no policy, no role and no other mount", async () => {
+  const hub = await pipelineHub({ ...cranes, ...tugs })
+  const { target, prefix } = hub
+  const other = target.unique('other')
+  await target.request('POST', `sys/mounts/${other}`, { body: { type: 'kv' } })
+  await target.request('POST', `${other}/payroll`, { body: { key: 'made-up' } })
+  const both = await target.request('POST', 'auth/token/create', {
+    body: { policies: [`${prefix}ci`, `${prefix}airflow`] },
+  })
+  const names = async (path) =>
+    field(await target.request('GET', `${path}?list=true`), 'data', 'keys').filter((one) => one.startsWith(prefix))
+  const [policies, roles] = [await names('sys/policies/acl'), await names('auth/approle/role')]
+  expect([policies, roles]).toEqual([
+    expect.arrayContaining([`${prefix}edit-tugs`]),
+    expect.arrayContaining([`${prefix}airflow`]),
+  ])
+  const policy = `path "*" { capabilities = ["read"] }`
+  const attempts = [
+    ...[...policies, `${prefix}project-new`, 'default'].flatMap((name) => [
+      ['PUT', `sys/policies/acl/${name}`, { policy }],
+      ['PUT', `sys/policy/${name}`, { policy }],
+      ['DELETE', `sys/policies/acl/${name}`],
+    ]),
+    ...[...roles, `${prefix}project-new`].flatMap((name) => [
+      ['POST', `auth/approle/role/${name}`, { token_policies: [`${prefix}operator`] }],
+      ['POST', `auth/approle/role/${name}/policies`, { token_policies: [`${prefix}operator`] }],
+      ['POST', `auth/approle/role/${name}/secret-id`, {}],
+      ['DELETE', `auth/approle/role/${name}`],
+    ]),
+    ['POST', 'auth/token/create', { policies: [`${prefix}operator`] }],
+    ['GET', `${other}/payroll`],
+  ]
+  const allowed = []
+  for (const token of [await hub.tokenOf('ci'), await hub.tokenOf('airflow'), field(both, 'auth', 'client_token')]) {
+    expect((await target.request('GET', `${hub.name}/data/airflow/variables/tugs_day`, { token })).status).toBe(200)
+    for (const [method, path, body] of attempts)
+      if ((await target.request(method, path, { token, body })).status !== 403) allowed.push(`${method} ${path}`)
+  }
+  expect(allowed).toEqual([])
 })
 
 it('still reports a policy that was tampered with', async () => {
@@ -64,20 +119,13 @@ it('still reports a policy that was tampered with', async () => {
   expectFailure(await hub.monitor(), /PlenumDrift/)
 })
 
-it('reports the leftovers that it cannot remove, if they cover a live entry', async () => {
-  const hub = await pipelineHub(cranes)
-  hub.commit({ ...cranes, ...tugs })
-  succeeds(await hub.job())
-  succeeds(await hub.operator('apply --project tugs --yes'))
-  succeeds(await hub.job())
-  hub.commit({ cranes: { variables: { cranes_day: 'monday', tugs_day: 'monday' } } })
+it('fails while a user policy covers an entry that has moved to another project', async () => {
+  const hub = await pipelineHub({ ...cranes, ...tugs })
+  hub.commit({ cranes: { variables: { cranes_day: 'monday', tugs_day: 'monday' } }, tugs: {} })
   expectFailure(await hub.job(), /still gives users access to tugs_day/)
   expectFailure(await hub.operator('status'), /blocked: policy:\S+-tugs/)
-  hub.commit(cranes)
-  expect(succeeds(await hub.job()).denied).toEqual([])
+  succeeds(await hub.operator('apply --yes'))
   succeeds(await hub.operator('status'))
-  await hub.target.request('POST', `${hub.name}/data/projects/tugs/by_hand`, { body: { data: { key: 'made-up' } } })
-  expectFailure(await hub.operator('status'), /not applied: .*project-tugs/)
 })
 
 it("finds an unapplied literal without the pipeline's variables, and no fault in an outdated checkout", async () => {
@@ -101,13 +149,14 @@ it("finds an unapplied literal without the pipeline's variables, and no fault in
 })
 
 it("lets the operator set up a new project's service without the pipeline's variables", async () => {
-  const hub = await pipelineHub(cranes)
+  const hub = await pipelineHub({ ...cranes, docks: {} })
   hub.commit({
+    docks: {},
     cranes: { variables: { key: { env: 'ONLY_IN_CI' } } },
     tugs: { secrets: { api: { key: { generate: {} } } } },
   })
   const job = () => hub.job({ ...hub.held(), ONLY_IN_CI: 'made-up' })
-  expectFailure(await job(), /add-and-remove-projects/)
+  expect(succeeds(await job()).text).toContain('not served')
   for (const line of ['apply --project tugs --yes', 'credentials renew project-tugs', 'monitor setup'])
     succeeds(await hub.operator(line))
   succeeds(await job())

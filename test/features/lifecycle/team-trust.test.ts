@@ -32,7 +32,7 @@ it("gives a team none of the other team's data, and leaves the other team unchan
       ).toEqual([])
       expect(await hub.stateOfCranes(), output).toMatchObject(theirs)
       seen.runs += 1
-      if (/^[1-9]\d* of \d+ applied/m.test(output)) seen.applied += 1
+      if (/^[1-9]\d* of \d+ (?:applied|created|changed|deleted)/m.test(output)) seen.applied += 1
     }
   }
   const sequences = fc.array(merges, { minLength: 1, maxLength: 8, size: 'max' })

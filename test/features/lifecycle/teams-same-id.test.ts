@@ -223,7 +223,10 @@ it("a team that replaces its copy does not stop the rest of the owner's pipeline
   const hub = await apart()
   await hub.write('connections/analytics/prices', { conn_type: 'http' })
   await mark(hub, 'connections/analytics/prices', { source: 'ui' })
-  await asCi(hub)
+  expect((await asCi(hub)).plan.blocked).toContainEqual(
+    expect.objectContaining({ address: `policy:plenum-${hub.name}-ci-trading` }),
+  )
+  await hub.apply()
   expect(await hub.read('connections/analytics/prices', 'ci-trading')).toBe(403)
   const { plan, applied } = await hub.withToken(await hub.tokenOf('ci-trading'), () =>
     hub.edit('AAPL', 'MSFT').apply({ project: 'trading' }),
@@ -275,7 +278,7 @@ describe('a reference to a shared entry', () => {
     },
   )
 
-  it("refuses a policy that reads the owner's entry, until the hub's pipeline narrows it", async () => {
+  it("refuses a policy that reads the owner's entry, until the operator narrows it", async () => {
     const hub = await declare((await apart()).edit('symbols: AAPL', SHARED), copying('first')).up()
     const name = `plenum-${hub.name}-ci-analytics`
     const earlier = (await readPolicy(hub.target.client, name))
@@ -283,7 +286,8 @@ describe('a reference to a shared entry', () => {
       .replace('variables/shared/symbols', 'variables/trading/symbols')
     await writePolicy(hub.target.client, name, earlier)
     await expect(asTeam(declare(hub, copying('second')))).rejects.toMatchObject({ code: 'teams-whole-hub-first' })
-    await asCi(hub)
+    expect((await asCi(hub)).plan.blocked).toMatchObject([{ address: `policy:${name}` }])
+    await hub.apply()
     expect(await hub.read('variables/trading/symbols?version=1', 'ci-analytics')).toBe(403)
   })
 })

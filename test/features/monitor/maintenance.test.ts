@@ -252,8 +252,8 @@ it('watches the entries and projects that a pipeline applies, which cannot write
   expect(await section('maintenance')).toMatch(/^ok/)
   await api('secret/delete/airflow/variables/berth', { versions: [1] })
   await eventually(() => expect(service.stderr()).toMatch(/PlenumDrift project=tugs.*\s+variable:berth/))
-  await commit({})
-  await expectQuiet(['cranes'])
+  await commit({ barges })
+  await expectQuiet(['barges', 'cranes'])
 
   const catalog = 'secret/data/plenum/harbour/catalog'
   expect((await api(`${catalog}/_hub/maintenance`, { data: { version: 1 } }, ci)).status).toBe(403)
@@ -267,8 +267,13 @@ it('sends another backup key only after it was shown and confirmed', async () =>
   expect(await invite()).toMatchObject({ status: 0, stderr: expect.not.stringContaining('settings') })
   writeFileSync(at('hub/backup.pub'), `${await identityToRecipient(await generateX25519Identity())}\n`)
   expect(await section('maintenance')).toContain("differs from this checkout's")
-  await plenum('apply', '--yes')
+  const { client_token: ci } = (await (await api('auth/token/create', { policies: ['plenum-harbour-ci'] })).json()).auth
+  await runPlenum(['apply', '-e', 'prod', '--yes'], {
+    cwd: at('hub'),
+    env: { HOME: at('home'), VAULT_TOKEN: ci, CANARY },
+  })
   expect(await section('maintenance')).toContain('has an outdated plenum.yaml')
+  expect((await api('secret/data/plenum/harbour/pinned-files', { data: { version: 1 } }, ci)).status).toBe(403)
   const stderr = expect.stringContaining('~ backup key backup.pub = ')
   expect(await invite('--dry-run')).toMatchObject({ stderr })
   expect(await invite()).toMatchObject({ status: 2, stdout: '', stderr })
@@ -279,6 +284,43 @@ it('sends another backup key only after it was shown and confirmed', async () =>
     json: expect.stringContaining('"backup key backup.pub":"sha256:'),
     withShares: ['one'],
   })
+})
+
+it('takes the settings that the operator confirms in an apply, but no older or broken ones', async () => {
+  declare({ listen: `127.0.0.1:${await freePort()}` })
+  await plenum('apply', '--yes')
+  const { cwd, start } = await enroll('one')
+  const service = start()
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok/))
+  const [record, keyOfService] = [
+    'secret/data/plenum/harbour/pinned-files',
+    () => readFileSync(join(cwd, 'backup.pub'), 'utf8'),
+  ]
+  const key = `${await identityToRecipient(await generateX25519Identity())}\n`
+  const older = (await (await api(record)).json()).data.data
+  writeFileSync(at('hub/backup.pub'), key)
+  expect(await plenum('apply')).toMatchObject({ status: 2, stderr: expect.stringContaining('~ backup key backup.pub') })
+  expect((await (await api(record)).json()).data.data).toEqual(older)
+  service.child.kill('SIGSTOP')
+  expect(await plenum('apply', '--yes')).toMatchObject({ status: 0 })
+  expect(await section('maintenance')).toMatch(/^(?!.*outdated).*is taking its new settings/s)
+  service.child.kill('SIGCONT')
+  await eventually(() => expect(keyOfService()).toBe(key))
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok/))
+
+  await api(record, { data: older })
+  const beats = async () =>
+    (await (await api('secret/metadata/plenum/harbour/catalog/_hub/maintenance')).json()).data.current_version
+  const before = await beats()
+  await eventually(async () => expect(await beats()).toBeGreaterThan(before + 2))
+  expect(keyOfService()).toBe(key)
+
+  const installed = JSON.stringify(JSON.parse(older.json).installed)
+  const sample = `{"files":[{"path":"plenum.yaml","text":"{","isProgram":false}],"hubFile":"plenum.yaml","installed":${installed},"at":${Date.now() + 60_000}}`
+  await api(record, { data: { version: 1, json: sample } })
+  await eventually(() => expect(service.stderr()).toContain('kept the earlier settings'))
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok/))
+  await stop(service)
 })
 
 it('warns if rotation commands will run beside unseal shares', async () => {

@@ -199,6 +199,19 @@ it('keeps a limited number of undeclared IDs, for a limited time', () => {
   expect([failures(2), failures(20)]).toEqual([1002, 1])
 })
 
+it('counts no fallback for an undeclared entry that the backend keeps for alerts', () => {
+  const { hub, target } = open()
+  const [who, path] = [
+    { policies: ['plenum-watched-team-trading'] },
+    'secret/data/airflow/connections/shared/smtp_default',
+  ]
+  const failureWith = (alerts) => {
+    const classify = createLookupClassifier({ ...hub, airflow: { ...hub.airflow, alerts } }, accessOf(hub, target))
+    return classify({ who, path, operation: 'read', outcome: 'empty' }).failure?.of
+  }
+  expect([failureWith([]), failureWith(['smtp_default'])]).toEqual(['undeclared', undefined])
+})
+
 it('writes its config files, and replaces them only with --overwrite', async () => {
   expect(await run('config')).toMatchObject({ status: 2 })
   expect((await run('config --mail-to old@example.com')).errors).toContain(

@@ -37,7 +37,6 @@ it("lets the only project's editor add any ID, and tells the web UI", async () =
 it.each([
   ['root', 'apply --yes'],
   ['root', 'apply --yes --project mill'],
-  ['ci', 'apply --yes'],
 ])('narrows the role when %s adds a second project with `%s`', async (role, command) => {
   const { hub, plenum, read } = await applied()
   hub.declare({ projects: TWO })
@@ -48,10 +47,10 @@ it.each([
   expect(await read('grain')).not.toBe(200)
 })
 
-it("writes no second project's entry with a token that cannot narrow the role", async () => {
+it.each(['edit', 'ci'])("writes no second project's entry as %s, which cannot narrow the role", async (role) => {
   const { hub, plenum } = await applied()
   hub.declare({ projects: TWO })
-  expect((await plenum('edit', 'apply --yes')).stderr).toContain('covers the new project')
+  expect((await plenum(role, 'apply --yes')).stderr).toContain('covers the new project')
   expect(await hub.read('variables/grain')).toBe(404)
 })
 
@@ -84,9 +83,10 @@ it.each(['together', 'apart'])('runs `up` with what a role allows (teams: %s)', 
   hub.edit('night', 'night, uncovered: x')
   await up('edit-shop', teams === 'apart' ? 0 : 1)
   hub.edit('mill:', 'dock: { variables: { berth: a } }\nmill:')
-  await up('edit', teams === 'apart' ? 1 : 0)
+  const unserved = /not served.*ask the hub's operator/s
+  expect(unserved.test((await plenum('edit', 'up --yes')).stderr)).toBe(teams === 'apart')
   hub.edit('dock: {', 'dock: { secrets: { api: { key: { generate: {} } } },')
-  expect(await up('edit', 1)).toContain("ask the hub's operator")
+  expect(await plenum('edit', 'up --yes')).toMatchObject({ status: 0, stderr: expect.stringMatching(unserved) })
 })
 
 it('names an environment variable without a value to an editor', async () => {

@@ -131,10 +131,10 @@ it('restores its own block if that is erased before it is recorded, and repairs 
   expect(await served()).toEqual([])
 })
 
-it("survives a pipeline's apply, and covers the rules that the apply adds to a revoked role", async () => {
+it('survives an apply, and covers the rules that the apply adds to a revoked role', async () => {
   await editPolicy((text) => text.replace('airflow/connections', 'airflow/elsewhere'))
   interleave(POLICY_WRITE, () => hub.withToken(hub.target.token, () => revoking('airflow')))
-  await hub.withToken(await hub.tokenOf('ci'), () => hub.apply())
+  await hub.apply()
   expect([await served(), await listed()]).toMatchObject([[], [{ of: 'role:airflow', safeAt: expect.any(Number) }]])
 })
 
@@ -197,7 +197,7 @@ it('is reported, and restored by the next apply, if a writer stops before its re
   refuse(POLICY_WRITE, 'vault-denied')
   await expect(hub.apply()).rejects.toMatchObject({ problems: [{ code: 'revocation-not-enforced' }] })
   beforeRequest = undefined
-  const repaired = await hub.withToken(await hub.tokenOf('ci'), () => hub.apply())
+  const repaired = await hub.apply()
   expect([isApplied(repaired), await served()]).toEqual([true, ['shop']])
 })
 

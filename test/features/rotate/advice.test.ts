@@ -1,7 +1,6 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { parse, parseDocument } from 'yaml'
 import { startTestServer } from '../../../src/api/testing.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
@@ -14,22 +13,24 @@ airflow: { version: "3.3", provider: "4.8" }
 environments: { dev: { vault: embedded }, prod: { vault: embedded } }
 `
 
-it("suggests a rule that leaves every environment's port as it is", async () => {
+it("writes a rule that leaves every environment's port as it is", async () => {
   const place = newPlace()
-  const hub = parseDocument(`${HEAD}projects: { cranes: { connections: { db: { external: true } } } }`)
-  const save = () => writeFileSync(join(place.hub, 'plenum.yaml'), String(hub))
+  const file = join(place.hub, 'plenum.yaml')
+  writeFileSync(file, `${HEAD}projects: { cranes: { connections: { db: { external: true } } } }`)
   const run = (line, env, input) => plenum(place, [...line.split(' '), '-e', env], { input })
   const ports = Object.entries({ dev: 5432, prod: 15_432 })
-  save()
   for (const [env, port] of ports)
     expect(await run('add connection db --yes', env, `postgres://etl:made-up@db:${port}/x`)).toMatchObject({
       status: 0,
     })
 
-  const { stderr } = await run('rotate db --yes', 'prod')
-  const [, path, lines] = /(\S+) in plenum.yaml with:\n([^]*rotate: .*)/.exec(stderr)
-  hub.setIn(path.split('.'), parse(lines).db)
-  save()
+  expect((await run('rotate db --yes', 'prod')).stderr).toContain('`plenum rotate db --every 90d -e prod`')
+  const before = readFileSync(file, 'utf8')
+  expect((await run('rotate db --every soon', 'prod')).status).toBe(1)
+  await run('rotate db --every 90d --dry-run', 'prod')
+  expect(readFileSync(file, 'utf8')).toBe(before)
+  expect(await run('rotate db --every 90d', 'prod')).toMatchObject({ status: 0 })
+  expect(readFileSync(file, 'utf8')).not.toContain('made-up')
   for (const [env, port] of ports) {
     expect(await run('apply --yes', env)).toMatchObject({ status: 0 })
     expect((await run('show db --reveal port', env)).stdout.trim()).toBe(String(port))

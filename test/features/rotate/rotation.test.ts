@@ -1,7 +1,7 @@
 /** Tests rotation with real databases. */
 import { Client } from 'pg'
 import { afterAll, afterEach, assert, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { parse } from 'yaml'
+import { draftRule } from '../../../src/features/rotate/write-rule.ts'
 import { abandonRotation } from '../../../src/features/rotate/rotate.ts'
 import { VaultClient } from '../../../src/vault/index.ts'
 import {
@@ -132,21 +132,14 @@ describe.each(KINDS)('by %s', (kind) => {
     await hub.write(`connections/trading/${kind}`, old)
   })
 
-  it("accepts an added connection once the lines from the error's hint are declared", async () => {
+  it('accepts an added connection once its rule is written', async () => {
     const { host, port } = provider
     await provider.query(kind, `CREATE USER added ${kind === 'mysql' ? 'IDENTIFIED BY' : 'PASSWORD'} '${FIRST}'`)
     const own = await new RotatingHub().having({ variables: { region: 'north' } })
     const schema = kind === 'postgres' ? kind : undefined
     await own.add('added', JSON.stringify({ conn_type: kind, host, port, schema, login: 'added', password: FIRST }))
-    const { hint } = await own.rotate('added').catch((error) => error)
-    await own.having({
-      connections: parse(
-        hint
-          .split('\n')
-          .filter((line) => line.startsWith(' '))
-          .join('\n'),
-      ),
-    })
+    await own.run(async (open, how) => (await draftRule(open, 'added', '90d', how)).edits.write())
+    await own.apply()
     await own.rotate('added')
     const now = await own.login('added')
     expect([await accepts(provider, now), await accepts(provider, { ...now, password: FIRST })]).toEqual([true, false])

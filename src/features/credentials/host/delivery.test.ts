@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { deliver, parseDetails, readDelivery } from './delivery.ts'
+import { FILES } from '../../../core/hosts/order.ts'
+import { deliver, readDelivery } from './delivery.ts'
 
 it('delivers from a stored sample of format 1, for one user only', () => {
   const folder = mkdtempSync(join(tmpdir(), 'plenum-delivery-'))
@@ -28,6 +29,18 @@ it("delivers from a stored sample of format 3, with the API server's own folder"
   expect(statSync(join(folder, 'writer_login.json'))).toMatchObject({ mode: 0o100400, uid: process.getuid?.() })
 })
 
+it('opens a stored sample of format 4, with the order that it follows', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'plenum-delivery-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const sample = `{ "version": 4, "folder": "/etc/plenum", "uid": 1, "files": [{ "name": "plenum_airflow/backend.py", "text": "" }],
+    "followed": { "at": 5, "changedAt": 6, "refused": { "at": 7, "why": "no" }, "starters": [{ "isServer": false }] } }`
+  writeFileSync(join(folder, 'delivery.json'), sample)
+  expect(readDelivery(join(folder, 'login.json'))).toEqual(JSON.parse(sample))
+})
+
 it.each(['../x', '/x', 'a/../..', '..', ''])("rejects the file name '%s'", (name) => {
-  expect(() => parseDetails({ files: [{ name, text: null }], lookups: [] })).toThrow('cannot read the settings')
+  expect([
+    FILES.safeParse([{ name, text: null }]).success,
+    FILES.safeParse([{ name: 'a/b', text: null }]).success,
+  ]).toEqual([false, true])
 })

@@ -121,7 +121,9 @@ export function withLogins(
     folders: [
       ...foldersOf(stateFolder, secret, 0o700),
       ...foldersOf(airflowFolder, open, 0o755),
-      ...[delivery.writer?.folder ?? [], delivery.compose?.envFolder ?? []].flat().map((path) => ({ path, mode: 0o755 })),
+      ...[delivery.writer?.folder ?? [], delivery.compose?.envFolder ?? []]
+        .flat()
+        .map((path) => ({ path, mode: 0o755 })),
     ],
     files: [
       ...secret,

@@ -93,7 +93,13 @@ function ofLookup(
   if (delivery === 'skipped' || (asksApiServer && subject.startsWith('option:'))) return []
   if (source === 'vault')
     return delivery === 'old'
-      ? [{ state: 'problem', message: 'Airflow runs with an old value, or none', hint: `${restartHint(restart)}. ${NEXT_REPORT}` }]
+      ? [
+          {
+            state: 'problem',
+            message: 'Airflow runs with an old value, or none',
+            hint: `${restartHint(restart)}. ${NEXT_REPORT}`,
+          },
+        ]
       : []
   const cause = failure && explainFailure(failure)
   const message = [EFFECTS[source], cause?.message ?? []].flat().join(': ')

@@ -31,7 +31,11 @@ export function findHostWorkloads(login: HostLogin, delivery: Delivery, signal: 
 
 /** A new process would say nothing about the running ones. */
 function beforeRestart(how: string): FoundWorkloads {
-  return blocked('not-running', 'no lookups since `join`: they follow a restart of Airflow', `${how}, unless you just have`)
+  return blocked(
+    'not-running',
+    'no lookups since `join`: they follow a restart of Airflow',
+    `${how}, unless you just have`,
+  )
 }
 
 async function findServices(delivery: Delivery): Promise<HostWorkloads> {

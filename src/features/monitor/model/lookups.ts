@@ -17,6 +17,7 @@ import {
   projectOfRole,
   readersOf,
 } from '../../../hub/index.ts'
+import { listedAs } from '../../../hub/alerts.ts'
 import { NONEXISTENT_ENTRY } from '../../../core/verify/checks.ts'
 import { type Sample, sample } from '../../../core/health/metrics.ts'
 
@@ -78,8 +79,9 @@ export function createLookupClassifier(
     const answered = `answered ${isExpected ? lookup : `${role} ${kind}`}`
     const facts = { ok: [answered, `found ${lookup}`], empty: [answered], denied: [], failed: [] }[outcome]
     // If a team looks up another team's entry and finds nothing, team isolation is working as intended. `plenum verify`
-    // also makes such lookups, and may ask for an entry that was just removed.
-    const isHarmless = outcome === 'empty' && !isExpected && (entry !== undefined || isCheck)
+    // also makes such lookups, and may ask for an entry that was just removed. The backend asks for the alerts' entries.
+    const isOwn = isCheck || hub.airflow.alerts?.includes(listedAs({ kind, id })) === true
+    const isHarmless = outcome === 'empty' && !isExpected && (entry !== undefined || isOwn)
     if (isProbe || isHarmless || id === NONEXISTENT_ENTRY) return { facts }
     const project = team ?? entry?.project ?? ''
     const reason = outcome !== 'empty' ? outcome : isExpected ? 'missing' : 'undeclared'
