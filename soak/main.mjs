@@ -14,7 +14,7 @@ import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
 import { incidents, production, rekey, routine, year } from './on-hosts.mjs'
-import { contract, kubernetes, pods, reboot } from './on-platform.mjs'
+import { charts, contract, kubernetes, pods, reboot } from './on-platform.mjs'
 import { realSimulation, simulation } from './simulation.mjs'
 import { tokens } from './tokens.mjs'
 import { agent, failover, rotation } from './with-airflow.mjs'
@@ -38,6 +38,7 @@ const PARTS = {
   pods,
   contract,
   kubernetes,
+  charts,
   reboot,
   simulation,
   'simulation-real': realSimulation,

@@ -24,6 +24,10 @@ export const kubernetes = part(
   },
 )
 
+export const charts = part('charts', 'In each chart, every pod has a login and the package.', {
+  PLENUM_TEST_CHARTS: "copies of Airflow's official chart, separated by commas",
+})
+
 export const reboot = part('reboot', "After each restart of the engine, every task got Vault's current values.", {
   PLENUM_TEST_ENGINE_RESTART: 'a shell command that restarts a disposable Docker engine',
 })

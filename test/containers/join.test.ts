@@ -124,7 +124,7 @@ const orderOlder = (text: string) => `node --input-type=module <<'END'
 const from = (path) => import('/usr/local/lib/node_modules/plenum/dist/' + path + '.js')
 const [{ openHub }, { silent }, { inSession }, { digestOfFiles, hostOrder, orderedFiles }, { readRecord }, { writeOrder }] = await Promise.all(
   ['core/runtime/open-hub', 'core/runtime/observer', 'core/entries/find', 'core/hosts/order', 'core/records/vault-record', 'core/reconcile/host-orders'].map(from))
-await inSession(openHub({}, silent, 'unchecked'), { observer: silent, signal: AbortSignal.timeout(60000) }, 'change', async (session) => {
+await inSession(openHub({ environment: 'dev' }, silent, 'unchecked'), { observer: silent, signal: AbortSignal.timeout(60000) }, 'change', async (session) => {
   const host = 'airflow.example.com'
   const [order, files] = [(await readRecord(hostOrder(host), session)).content, (await readRecord(orderedFiles(host), session)).content]
   files.files.find(({ name }) => name === 'plenum_airflow/backend.py').text += '${text}'

@@ -213,7 +213,7 @@ it('never brings back a value that was replaced or revoked, but copies the other
   expect(await second.stored('airflow/connections/shop')).toEqual(revoked)
 })
 
-it('prints the lines for entries that only production has, and leaves settings and what plenum.yaml decides', async () => {
+it('names the entries that only production has for `declare`, and leaves settings and what plenum.yaml decides', async () => {
   const { at, run, onLaptop, stored } = await production(`AIRFLOW_CONN_BILLING=http://clerk:canary-own-bill-4711@billing
 AIRFLOW_VAR_Api_Token=ignored-by-airflow
 AIRFLOW_VAR_PAGE_SIZE=50
@@ -221,15 +221,14 @@ AIRFLOW_VAR_REGION=us
 `)
   const said = await run('adopt --yes --overwrite', 1)
   expect(said).toContain('variable region was not copied: plenum.yaml decides')
-  expect(said).toContain(
-    'environments:\n  prod:\n    overrides:\n      main:\n        connections:\n          billing: { external: true }\n',
-  )
+  expect(said).toMatch(/Only prod has connection billing.*`plenum declare -e prod`/)
   expect(await stored('airflow/connections/billing')).toMatchObject({ password: 'canary-own-bill-4711' })
   expect(await stored('airflow/variables/region')).toEqual({ value: 'eu' })
   for (const id of ['page_size', 'api_token']) expect(await stored(`airflow/variables/${id}`), id).toBeUndefined()
-  // Until the lines are committed, a pipeline must not delete the entry.
+  // Until it is declared, a pipeline must not delete the entry.
   await onLaptop('apply --yes')
   expect(await stored('airflow/connections/billing')).toBeDefined()
+  expect(await onLaptop('declare --yes')).toMatch(/declare 1 entry.*billing/s)
   expect(await run('adopt --remove-rows --yes', 2)).toContain('still needs its rows')
   expect(existsSync(at('.plenum/credentials'))).toBe(false)
 })

@@ -60,6 +60,7 @@ const FROM_SECRETS = {
   ],
   extraEnvFrom: '- secretRef: { name: whole }\n',
 }
+const THEIR_VALUES = 'Hand-7Hq2xP Whole-7Hq2xP Owned-7Hq2xP Uri-7Hq2xP'
 const SHOW_THEM = `import os, airflow.settings
 from airflow.models import Connection
 print(*(os.environ[f"{one}_API_KEY"] for one in ("HAND", "WHOLE", "OWNED")), Connection.get_connection_from_secrets("hand").password)`
@@ -171,16 +172,19 @@ export const chartInPods = (shape: Shape): SetUp => ({
       expect(await run('cat values*.yaml')).not.toContain('canary-')
       if (!hasTeams) await emptySecrets(said)
     }
-    /** Follows adopt's advice. The contract's restarts then show that no pod needs the keys. */
+    /** Follows adopt's advice, and rolls back. The contract's restarts then show that no pod needs the keys. */
     async function emptySecrets(said: string): Promise<void> {
       await run(said.match(/kubectl -n \S+ patch secret .*/g).join('\n'))
       const { items } = JSON.parse(await run('k get secret by-hand whole owned -o json'))
       expect(items.map(({ data = {} }) => data)).toEqual([{ key: '', uri: '' }, {}, { key: expect.any(String) }])
       expect(JSON.stringify(items)).not.toContain(btoa('Hand-7Hq2xP'))
       const inScheduler = 'k exec deployment/airflow-scheduler -c scheduler -- env -u WHOLE_API_KEY'
-      expect(await run(`${inScheduler} python -c '${SHOW_THEM}'`)).toContain(
-        'Hand-7Hq2xP Whole-7Hq2xP Owned-7Hq2xP Uri-7Hq2xP',
-      )
+      if (!isArgo) {
+        await run(`helm rollback airflow -n ${namespace} --timeout 20m; ${settle}`)
+        expect(await run(`${inScheduler} python -c '${SHOW_THEM}'`)).toContain(THEIR_VALUES)
+        await run(`${upgrade}; ${settle}`)
+      }
+      expect(await run(`${inScheduler} python -c '${SHOW_THEM}'`)).toContain(THEIR_VALUES)
     }
     return {
       outside,
