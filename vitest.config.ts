@@ -212,7 +212,9 @@ const config: ViteUserConfig = defineConfig({
             pooled('kubernetes', ['test/kubernetes/guide.soak.ts'], { testTimeout: 5_400_000 }),
           ]
         : []),
-      ...(process.env['PLENUM_TEST_CHARTS'] ? [pooled('charts', ['test/kubernetes/charts.soak.ts'], withOwn('vault'))] : []),
+      ...(process.env['PLENUM_TEST_CHARTS']
+        ? [pooled('charts', ['test/kubernetes/charts.soak.ts'], withOwn('vault'))]
+        : []),
       ...(process.env['PLENUM_TEST_ENGINE_RESTART']
         ? [pooled('reboot', ['test/containers/reboot.soak.ts'], { testTimeout: 1_800_000 })]
         : []),

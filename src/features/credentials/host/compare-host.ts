@@ -76,7 +76,7 @@ async function readForServices(
   for (const env of details.compose?.envs ?? []) {
     const credentials = issued.get(env.role)
     const content = credentials && (await readAsProject(login, credentials, env, signal))
-    for (const { name: id } of env.variables) {
+    for (const { name: id } of (content?.env ?? env).variables) {
       const [name, text] = [{ kind: 'env', id, service: env.service } as const, content?.values.get(id)]
       all.push({ ...name, digests: text && digestsOfData(name, sensitive({ value: text.reveal() }), digesting) })
     }

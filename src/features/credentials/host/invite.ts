@@ -22,6 +22,7 @@ import { containerEnvsOf, envVarsOf } from '../../../hub/env-vars.ts'
 import { pipelinesIn } from '../../../hub/access/readers.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 import { canReadLists } from '../../../core/apply/env-var-lists.ts'
+import { listedEnvs } from '../../../core/env-files/container-env.ts'
 import { rolesOnHost } from '../../../core/hosts/files.ts'
 import { hostOrder } from '../../../core/hosts/order.ts'
 import { newOrder, writeOrder } from '../../../core/reconcile/host-orders.ts'
@@ -67,8 +68,15 @@ export async function inviteAirflowHost(
     const locations = declaredLocations(hub.hub, roles.reader).filter(({ kind }) => kind === 'env' || kind === 'option')
     // Nothing is ordered for a host that cannot be invited.
     await previewInvitation(session, invitation)
+    // `join` compares a service's variables even if the host may not read its project's list.
+    const declared = new Map(listedEnvs(hub.hub).map(({ file, variables }) => [file, variables]))
+    const { compose } = next.files
     const details: AirflowDetails = {
       ...next.files,
+      compose: compose && {
+        ...compose,
+        envs: compose.envs.map((one) => ({ ...one, variables: declared.get(one.file) ?? [] })),
+      },
       orderedAt: await writeOrder(session, next),
       lookups: all.flatMap(({ kind, id, external }) => (external ? [] : { kind, id })),
       external: all.flatMap(({ kind, id, external }) => (external ? { kind, id } : [])),
