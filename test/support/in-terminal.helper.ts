@@ -5,8 +5,8 @@ const PATIENCE_MS = 90_000
 const PTY = ['python3', '-c', 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))']
 const WIDE = ['sh', '-c', 'stty cols 200 rows 50; exec "$@"', 'sh']
 
-/** `answers` has a part of each question, in their order, and the key to press. */
-export async function inTerminal(args: readonly string[], options: RunOptions, answers: Record<string, 'y' | 'n'>) {
+/** `answers` has a part of each question, in their order, and the keys to press. */
+export async function inTerminal(args: readonly string[], options: RunOptions, answers: Record<string, string>) {
   const started = startPlenum(args, { ...options, through: [...PTY, ...WIDE], stdio: 'pipe' })
   const open = Object.entries(answers)
   started.child.stdout.on('data', () => {

@@ -80,6 +80,8 @@ export interface EntryReview {
 export interface ChangeOptions extends EntryOptions {
   /** Asks for confirmation. Called only if something would change. */
   readonly approve: (review: EntryReview) => Promise<boolean>
+  /** Asks for a new entry's project, if the hub has several. Without it, the operation fails. */
+  readonly chooseProject?: ((names: readonly string[]) => Promise<string>) | undefined
   /** Stores a value that fails a format check, with a warning. */
   readonly allowInvalid?: boolean | undefined
 }

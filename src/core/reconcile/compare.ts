@@ -47,7 +47,7 @@ import { checkEnforcement, warnOfUncheckedRevocations } from '../credentials/los
 import type { ReadActualOptions } from '../apply/read-options.ts'
 import { withoutDeletions, withUndeclaredParts, withRulesFor } from '../plan/other-branches.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
-import { type WaitingOptions, withoutReordered, withoutWaitingAccess } from './waiting-access.ts'
+import { type WaitingOptions, withoutIdleGrants, withoutReordered, withoutWaitingAccess } from './waiting-access.ts'
 import { applyOrder, withListChanges } from './list-changes.ts'
 import { requireNoSplitDeclared, unsplitHolders } from '../apply/unsplit.ts'
 import { requireOwnEnvFolders } from './env-folders.ts'
@@ -184,6 +184,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     if (isConfined(hub.target))
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
     if (hub.target.kind === 'remote') plan = await withoutWaitingAccess(hub, plan, { desired: goal, actual }, options)
+    else if (options.isCheck) plan = withoutIdleGrants(hub.hub, access, plan, { desired: goal, actual })
     if (!partial && project === undefined && isMountReady(plan))
       plan = await withHostChanges(plan, { ...hub, client, signal }, options)
     return withCaution(hub, plan)

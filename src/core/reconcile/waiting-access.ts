@@ -33,6 +33,14 @@ export function withoutReordered(plan: Plan, actual: readonly Actual[], { polici
   return { ...plan, changes: plan.changes.filter((one) => !isReordered(one)) }
 }
 
+/** For the check of a local Vault, whose next `up` or `run` grants them. Another environment's new project is no fault here. */
+export function withoutIdleGrants(hub: Hub, access: HubAccess, plan: Plan, compared: Compared): Plan {
+  const isIdle = (one: Change): boolean => isAccess(one) && effectOf(hub, access, one, compared) === 'grant'
+  return { ...plan, changes: plan.changes.filter((one) => !isIdle(one)) }
+}
+
+const isAccess = ({ kind }: Change): boolean => kind === 'policy' || kind === 'role'
+
 /** @throws {CommandError | VaultError} */
 export async function withoutWaitingAccess(
   open: OpenHub,
@@ -42,7 +50,7 @@ export async function withoutWaitingAccess(
 ): Promise<Plan> {
   const { hub, environment } = open
   const { client, access, observer, signal, isCheck = false, partial = false, project } = options
-  const changes = plan.changes.filter(({ kind }) => kind === 'policy' || kind === 'role')
+  const changes = plan.changes.filter(isAccess)
   const may = await capabilitiesOn(client, isCheck ? [] : changes.map(pathOf), signal)
   const denied = changes.filter((one) => may(pathOf(one), 'create', 'update', 'delete') === false)
   const outdated = denied.find(({ action }) => action !== 'create')

@@ -71,10 +71,15 @@ export interface NewEntry {
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions): Promise<EntryChanged> {
   return inSession(hub, options, 'add', async (session) => {
-    const { kind, id, project: given, value } = asked.kind === 'secret' ? withProject(hub.hub, asked) : asked
+    const {
+      kind,
+      id,
+      project: given,
+      value,
+    } = asked.kind === 'secret' ? await withProject(hub.hub, asked, options) : asked
     const known = await requireFree(session, kind, id)
     const declared = known?.declared
-    const project = given ?? declared?.project ?? projectFor(hub.hub, id)
+    const project = given ?? declared?.project ?? (await projectFor(hub.hub, id, options))
     if (hub.hub.projects.length > 0) requireProject(hub.hub, project)
     if (known !== undefined && declared !== undefined && (!declared.external || declared.project !== project))
       throw entryExistsError(session, known)
@@ -174,14 +179,14 @@ export async function requireFreePath(session: Session, entry: Entry): Promise<E
  * Resolves a service secret's project and returns the secret with its id in the form `PROJECT/NAME`.
  * @throws {CommandError}
  */
-function withProject(hub: Hub, secret: NewEntry): NewEntry {
+async function withProject(hub: Hub, secret: NewEntry, options: ChangeOptions): Promise<NewEntry> {
   const [, named, name = ''] = /^(?:([^/]*)\/)?(.*)$/s.exec(secret.id) ?? []
   if (named !== undefined && secret.project !== undefined && named !== secret.project)
     throw usageError(
       'the project in the id does not match --project',
       'specify the project either in the id or with --project',
     )
-  const project = named ?? secret.project ?? projectFor(hub, name)
+  const project = named ?? secret.project ?? (await projectFor(hub, name, options))
   return { ...secret, id: `${project}/${name}`, project }
 }
 
@@ -210,10 +215,11 @@ function connectionFields(id: string, text: Sensitive<string>): Values {
   return reading.fields
 }
 
-export function projectFor(hub: Hub, id: string): string {
+export async function projectFor(hub: Hub, id: string, { chooseProject }: ChangeOptions): Promise<string> {
   const names = hub.projects.map(({ name }) => name)
   if (names.length <= 1) return defaultProject(names)
   const [only, ...more] = names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
   if (only !== undefined && more.length === 0) return only
+  if (chooseProject !== undefined) return chooseProject(names)
   throw usageError(`no project specified for ${id}`, `pass --project with one of: ${names.join(', ')}`)
 }

@@ -49,7 +49,7 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   requireUsableName(session, name)
   const listed = envVarNamed(hub, named === undefined ? name : `${named}/${name}`)
   if (listed !== undefined) requireOwnValue(session, listed)
-  const project = named ?? listed?.entry.project ?? projectFor(hub, name)
+  const project = named ?? listed?.entry.project ?? (await projectFor(hub, name, options))
   if (hub.projects.length > 0) requireProject(hub, project)
   const edits = new FileEdits(session)
   const { as, to, alias, setting } = asked

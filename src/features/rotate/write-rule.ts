@@ -8,6 +8,8 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { decidingPath, type DeclaredEntry, overridePath, type RotationRule, writtenAt } from '../../hub/index.ts'
 import { setOverride } from '../../hub/edit/yaml-edit.ts'
+import { isSameJson } from '../../base/sensitive/index.ts'
+import { isMapping, type Mapping } from '../../hub/value.ts'
 import { suggestDeclaration, withSuggestion } from './declaration.ts'
 import { rotatableFields } from './subject.ts'
 
@@ -17,7 +19,7 @@ export interface DraftedRule {
   readonly title: string
   /** The entry's name on a command line. */
   readonly name: string
-  readonly by: RotationRule['by'] | undefined
+  readonly rule: RotationRule | undefined
   /** Whether the rule is only for the selected environment. */
   readonly isOverride: boolean
 }
@@ -41,9 +43,21 @@ export function draftRule(open: OpenHub, name: string, every: string, options: E
     const isOwn = declared.override?.isOnlyHere === true || (hub.environments.size > 1 && suggestion.isWhole)
     const { file, keys } = isOwn ? overridePath(hub, declared, environment) : decidingPath(hub, declared, 'rotate')
     const edits = new FileEdits(session)
-    edits.edit(file, (text) => setOverride(text, keys, withSuggestion(entry, writtenAt(text, keys), suggestion)))
+    edits.edit(file, (text) =>
+      withRule(text, keys, withSuggestion(entry, writtenAt(text, keys), suggestion), suggestion.isWhole),
+    )
     const isSame = (one: DeclaredEntry): boolean => one.path === declared.path
-    const by = edits.result().hub.entries.find(isSame)?.rotate?.by
-    return { edits, title: titleOf(entry), name: nameOf(session, entry), by, isOverride: isOwn }
+    const rule = edits.result().hub.entries.find(isSame)?.rotate
+    return { edits, title: titleOf(entry), name: nameOf(session, entry), rule, isOverride: isOwn }
   })
+}
+
+/** Writes key by key, so that a new declaration gets a line for each, and an old one keeps its comments. */
+function withRule(text: string, keys: readonly string[], wanted: Mapping, isWhole: boolean): string {
+  const start = isWhole || !isMapping(writtenAt(text, keys)) ? setOverride(text, keys, {}) : text
+  return Object.entries(wanted).reduce(
+    (edited, [key, value]) =>
+      isSameJson(writtenAt(edited, [...keys, key]), value) ? edited : setOverride(edited, [...keys, key], value),
+    start,
+  )
 }

@@ -2,6 +2,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { parseDocument } from 'yaml'
 import { startTestServer } from '../../../src/api/testing.ts'
 import { filesBelow, searchFolder, searchFor } from '../../support/canary.helper.ts'
 import { inTerminal } from '../../support/in-terminal.helper.ts'
@@ -231,6 +232,15 @@ AIRFLOW_VAR_REGION=us
   expect(await onLaptop('declare --yes')).toMatch(/declare 1 entry.*billing/s)
   expect(await run('adopt --remove-rows --yes', 2)).toContain('still needs its rows')
   expect(existsSync(at('.plenum/credentials'))).toBe(false)
+})
+
+it('copies a variable that looks like a setting if alerts need it', async () => {
+  const { at, run, stored } = await production(`${OWN}AIRFLOW_VAR_CHANNEL=ops\n`)
+  const hub = parseDocument(readFileSync(at('plenum.yaml'), 'utf8'))
+  hub.setIn(['airflow', 'alerts'], ['variable:channel'])
+  writeFileSync(at('plenum.yaml'), String(hub))
+  await run('adopt --yes --overwrite')
+  expect(await stored('airflow/variables/channel')).toEqual({ value: 'ops' })
 })
 
 it('writes neither of two names that share a field and differ, and names the secrets that stay in the files', async () => {

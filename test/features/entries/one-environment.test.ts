@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { parse } from 'yaml'
 import { startTestServer } from '../../../src/api/testing.ts'
-import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { foldersOf, newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { inTerminal } from '../../support/in-terminal.helper.ts'
 
 usePlaces()
 vi.setConfig({ testTimeout: 180_000 })
@@ -38,7 +39,7 @@ projects:
   await run('up --detach --port 0 -e dev')
   await run('apply --yes -e prod')
   const text = () => readFileSync(file, 'utf8')
-  return { run, text, hub: () => parse(text()) }
+  return { place, run, text, hub: () => parse(text()) }
 }
 
 it('keeps a name that starts in production to that environment, until the other has it too', async () => {
@@ -59,13 +60,18 @@ it('keeps a name that starts in production to that environment, until the other 
 })
 
 it('adds a project, whose entries a promotion serves without an apply', async () => {
-  const { run, text } = await newHub()
+  const { place, run, text } = await newHub()
   const before = text()
   await run('add project Bad!Name', 1)
   await run('add project cranes', 1)
   expect(text()).toBe(before)
   await run('add project tugs')
-  await run('set TUGS_KEY --project tugs --yes -e dev')
+  await run('set PROD_KEY --project tugs --yes -e prod')
+  await run('status -e dev')
+  await run('set TUGS_KEY --yes -e dev', 2)
+  const answers = { 'Project (cranes, tugs)': 'tugs\r', 'value of TUGS_KEY': 'made-up-key\r', Yes: 'y' }
+  const typed = await inTerminal(['set', 'TUGS_KEY', '-e', 'dev'], { cwd: place.hub, env: foldersOf(place) }, answers)
+  expect(typed.status, typed.said).toBe(0)
   await run('promote --from dev --to prod TUGS_KEY --yes --share-secrets')
   expect(await run('plan -e prod')).toContain('no changes')
 })

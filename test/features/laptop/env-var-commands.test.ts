@@ -88,7 +88,7 @@ it('rotates a variable by the rule on its line', async () => {
   const { run, value, yaml, write } = await hubWithKeys()
   expect(await run('rotate TILL_KEY', '', 1)).toContain('rotate TILL_KEY --every 90d')
   await run('rotate MAIL_KEY --every 90d')
-  expect(yaml()).toMatch(/MAIL_KEY: .*rotate: \{ every: "90d", by: hand/)
+  expect(yaml()).toMatch(/MAIL_KEY:\n.*\n +rotate: \{ every: "90d", by: hand/)
   write(
     yaml().replace('TILL_KEY: { external: true }', 'TILL_KEY: { generate: {}, rotate: { by: generate, grace: 0s } }'),
   )

@@ -107,8 +107,9 @@ async function joinClone(plan: ComposePlan, how: Omit<JoinOptions, 'signal'>, sc
   if (checks.every(({ name }) => name !== timer)) screen.say(`${timer} keeps the credentials and env files current`)
   const command = `docker compose up -d${plan.wasInUse ? ' --force-recreate' : ''}`
   screen.print(`the compose file now reads ${environment}: as ${plan.account.name}, run \`${command}\``)
-  screen.say('a running Airflow needs a restart for new env_vars')
-  screen.say(`no container was checked: ${plenum('verify', environment)} does that`)
+  screen.say(
+    `no container was checked yet: a minute after they start, ${plenum('status', environment)} has their lookups`,
+  )
   screen.document({ folder, environment, timer, checks })
   return checks.some(({ state }) => state === 'problem') ? 1 : 0
 }

@@ -28,7 +28,8 @@ import { actionText, reviewText } from './output.ts'
 import { confirmOrFail, withPlace } from '../../../terminal/confirm.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { askSecret, askYesNo } from '../../../terminal/question.ts'
+import { abridged } from '../../../base/text/plural.ts'
+import { askSecret, askText, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type {
   AddAlertFlags,
@@ -152,11 +153,21 @@ function change(
     const hasTyped = screen.interactive && memory.typed !== undefined
     return hasTyped && !yes ? confirmTyped(review, screen) : confirmOrFail(actionText(review), options, screen)
   }
+  let project: Promise<string> | undefined
+  const askForProject = (names: readonly string[]): Promise<string> =>
+    (project ??= askText(`Project (${abridged(names, 12)})`, screen.io, (one) =>
+      names.includes(one) ? undefined : 'No such project',
+    ))
+  const chooseProject = screen.interactive && !yes ? askForProject : undefined
   return interruptible(async (signal) => {
     for (;;) {
       try {
         const hub = openHub({ ...options, processEnv: memory.processEnv }, screen, 'unchecked')
-        const changed = await work(hub, { observer: screen, signal, approve, isDryRun: dryRun, allowInvalid }, memory)
+        const changed = await work(
+          hub,
+          { observer: screen, signal, approve, chooseProject, isDryRun: dryRun, allowInvalid },
+          memory,
+        )
         const status = report(changed, options, screen)
         if (changed.status === 'saved' && changed.envVar !== undefined)
           await followInCompose(hub, changed.envVar, screen)

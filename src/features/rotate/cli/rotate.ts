@@ -69,10 +69,14 @@ async function writeRule(
   options: RotateFlags,
   screen: Screen,
 ): Promise<number> {
-  const { edits, title, name, by, isOverride } = await interruptible((signal) =>
-    draftRule(hub, id, every, { observer: screen, signal }),
-  )
-  const files = edits.paths.map((path) => shown(path))
+  const {
+    edits,
+    title,
+    name,
+    rule: written,
+    isOverride,
+  } = await interruptible((signal) => draftRule(hub, id, every, { observer: screen, signal }))
+  const [files, by] = [edits.paths.map((path) => shown(path)), written?.by]
   const rule = `rotate ${title} every ${every}, with \`by: ${by}\`${isOverride ? `, in ${hub.environment} only` : ''}`
   if (options.dryRun === true)
     return concludeDryRun(
@@ -81,6 +85,11 @@ async function writeRule(
     )
   edits.write()
   screen.say(files.length === 0 ? `plenum.yaml already says to ${rule}` : `${files.join(', ')} now says to ${rule}`)
+  if ((by === 'postgres' || by === 'mysql') && written?.users === undefined)
+    screen.warn(
+      'with one database user, a rotation fails the tasks that have just read the old password',
+      'to avoid that, see docs/guides/rotation.md#prepare-the-database',
+    )
   screen.say(`no value has changed. Run ${plenum('apply')} and commit; ${plenum(`rotate ${name}`)} rotates it now`)
   screen.document({ files, by, every })
   return 0

@@ -11,6 +11,7 @@ import {
 } from '../../../../core/switch-over/compare.ts'
 import { variableOf } from '../../../../core/switch-over/in-variables.ts'
 import { envVarDefining, isForAirflow } from '../../../../hub/env-vars.ts'
+import { listedAs } from '../../../../hub/alerts.ts'
 import { splitFieldPath } from '../../../../hub/field-path.ts'
 import { type DeclaredEntry, flattenData, type Hub } from '../../../../hub/index.ts'
 import { addressOf } from '../../../../sources/read/collisions.ts'
@@ -164,7 +165,8 @@ function intoDeclared({ data }: CurrentValue, { entry, field }: Target): Outcome
 function staysInPlace({ kind, id, source, data }: CurrentValue, hub: Hub, uses: readonly RowUse[]): boolean {
   if (hub.teams !== undefined) return true
   if (writerOf(uses, { kind, id }, source === 'database') !== undefined) return true
-  return data !== undefined && isSetting({ kind, id, data })
+  const isForAlerts = hub.airflow.alerts?.includes(listedAs({ kind, id })) === true
+  return data !== undefined && !isForAlerts && isSetting({ kind, id, data })
 }
 
 function asNewEntry({ kind, id, data, where }: CurrentValue): Outcome {
