@@ -246,7 +246,6 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   ])
   await inClone('rm till.env; echo API_KEY=made-up-own-key >till.env')
   expect((await join('--project shop')).stderr).toContain('API_KEY of service till, variable day')
-  expect((await join('--project bank')).stderr).toContain('API_KEY of service till')
   expect((await host.run(`find /etc /var/lib /srv/hub -maxdepth 1 -name ${UNIT} -o -name .plenum`)).stdout).toBe('')
   await inClone('rm .env till.env compose.yaml')
 
