@@ -87,7 +87,7 @@ describe('by default', () => {
   it('no policy grants anything in the other environment', expectSeparated)
 
   it('the plan says that a role that writes policies can reach prod', () => {
-    expect(firstPlan).toMatch(/`operator` and `ci`.* prod\n[^]*confined: true/)
+    expect(firstPlan).toMatch(/`operator` role can write.* prod\n[^]*confined: true/)
   })
 
   it("a vault reference copies the environment's own entry", async () => {

@@ -41,7 +41,9 @@ export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep
   const found = openHub(context.options, silent, 'unchecked')
   requireCurrentWiring(found)
   // The roles depend on the backend, which an earlier step is about to set.
-  const open = (await upgradeBackend(context)) ? withOwnStoreWrites(withBackend(found, 'plenum')) : found
+  const setsBackend = (await upgradeBackend(context)) !== undefined
+  const upgraded = (hub: OpenHub): OpenHub => (setsBackend ? withOwnStoreWrites(withBackend(hub, 'plenum')) : hub)
+  const open = upgraded(found)
   const planned = await inVault(open, context, { readOnly: true }, async (session) =>
     (await isBehind(session)) ? planAccess(session) : undefined,
   )
@@ -53,7 +55,9 @@ export async function upgradeVault(context: UpgradeContext): Promise<UpgradeStep
       `update the catalogs, the index${isConfined(open.target) ? '' : " and people's policies"} in Vault`,
     ],
     async run() {
-      await inVault(open, context, { readOnly: false }, (session) => rewrite(session, planned))
+      // An earlier step may have admitted a service account, in plenum.yaml and in Vault.
+      const edited = upgraded(openHub(context.options, silent, 'unchecked'))
+      await inVault(edited, context, { readOnly: false }, (session) => rewrite(session, planned))
       return [...nextSteps(open), ...stepsForConfig(open)]
     },
   }
