@@ -215,7 +215,7 @@ it('replaced the certificate, every credential and the password, and the old one
 
   const held = await heldCredentials()
   const kinds = held.map(({ short }) => short.split('.')[0]).sort((a, b) => a.localeCompare(b))
-  expect.soft(kinds).toEqual(['airflow', 'backup', 'ci', 'host', 'host', 'host', 'monitor', 'rotate'])
+  expect.soft(kinds).toEqual(['airflow', 'airflow-page', 'backup', 'ci', 'host', 'host', 'host', 'monitor', 'rotate'])
   const logIn = ({ roleId, secretId }: Credential) =>
     request('auth/approle/login', '', { role_id: roleId, secret_id: secretId })
   for (const current of held) {

@@ -14,7 +14,7 @@ async function receiver() {
   const server = createServer((request, response) => {
     void json(request).then(({ text }) => {
       if (state.status === 200) state.texts.push(text)
-      response.writeHead(state.status).end()
+      return response.writeHead(state.status).end()
     })
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
