@@ -79,13 +79,19 @@ it("keeps the host's login, the keys and the backups from other users", async ()
   expect((await readable(server, 'plenum-maintenance', notTheService)).stdout).toBe('')
 })
 
-it('reports an outdated service, and updates it with an invitation that works once', async () => {
+async function applyAndAwaitService(): Promise<void> {
+  expect((await laptop.run('plenum apply -e prod --yes')).stderr).toContain(
+    'the maintenance service takes its new settings',
+  )
+  await expect.poll(async () => (await statusOn(laptop)).text, PATIENT).not.toMatch(/outdated|taking its new/)
+}
+
+it('gives the service the settings of an apply, and an invitation works once', async () => {
   await declare(laptop, {
     environments: { prod: { maintenance: { interval: '5s', rotate_every: '5s', retire_after: '5s' } } },
     projects: { shop: { connections: { shop_db: { rotate: { every: '20s', grace: '1s' } } } } },
   })
-  await laptop.run('plenum apply -e prod --yes')
-  expect(await statusOn(laptop)).toEqual({ status: 1, text: expect.stringContaining('outdated plenum.yaml') })
+  await applyAndAwaitService()
   const invitation = {
     stdin: (await laptop.run('plenum monitor invite -e prod --host vault.example.com --yes')).stdout,
   }
@@ -101,8 +107,7 @@ it('rotates the password in PostgreSQL, and Airflow gets the new one', async () 
   await expect.poll(() => isAccepted(database, FIRST_LOGIN), PATIENT).toBe(false)
   // Back to a long period, so that the password holds still.
   await declare(laptop, { projects: { shop: { connections: { shop_db: { rotate: { every: '90d' } } } } } })
-  await laptop.run(`plenum apply -e prod --yes
-    plenum monitor invite -e prod --host vault.example.com --yes | ssh root@vault.example.com plenum monitor join --yes`)
+  await applyAndAwaitService()
   rotated = await lookUpLogin(airflow)
   expect(await isAccepted(database, rotated)).toBe(true)
 })

@@ -40,7 +40,7 @@ export interface InviteOptions extends EntryOptions {
   readonly autoUnseal?:
     | { readonly shares: readonly Sensitive<string>[] | undefined; readonly identities: Identities }
     | undefined
-  /** Gets the pinned settings that differ from the last invitation's, before anything is written. */
+  /** Gets the pinned settings that differ from the last confirmed ones, before anything is written. */
   readonly approve: (review: SettingsReview) => Promise<boolean>
 }
 
