@@ -132,7 +132,9 @@ function ofReport(
   const added = unlisted.filter((one) => lists.length > 0 && one.startsWith('env:'))
   const lacking = unlisted.filter((one) => !added.includes(one))
   const rejoin = `${orderedAt === undefined ? joinAgain(host, at) : `run ${plenum('apply')} as the operator`}, then restart Airflow`
-  const askAgain = 'restart Airflow, and wait a minute for the next report'
+  const restart =
+    at.hub.airflow.compose === true ? "run `docker compose restart` with Airflow's services" : 'restart Airflow'
+  const askAgain = `${restart}, and wait a minute for the next report`
   return [
     ...(lacking.length === 0 ? [] : [problem(`Airflow is not set up to get ${abridged(lacking, 3)}`, rejoin)]),
     ...(added.length === 0 ? [] : [problem(`Airflow lacked ${abridged(added, 3)} at the last report`, askAgain)]),

@@ -29,7 +29,10 @@ it("writes a rule that leaves every environment's port as it is", async () => {
   expect((await run('rotate db --every soon', 'prod')).status).toBe(1)
   await run('rotate db --every 90d --dry-run', 'prod')
   expect(readFileSync(file, 'utf8')).toBe(before)
-  expect(await run('rotate db --every 90d', 'prod')).toMatchObject({ status: 0 })
+  expect(await run('rotate db --every 90d', 'prod')).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('with one database user'),
+  })
   expect(readFileSync(file, 'utf8')).not.toContain('made-up')
   for (const [env, port] of ports) {
     expect(await run('apply --yes', env)).toMatchObject({ status: 0 })

@@ -18,6 +18,7 @@ import { someOf } from '../model/step.ts'
 import { askAboutWrites, howToAllowWrites } from './offer-writes.ts'
 import { showNeededLines } from './old-copies.ts'
 import type { AdoptFlags } from './options.ts'
+import { shellQuote } from '../../../airflow/index.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
 
 export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, screen: Screen): Promise<number> {
@@ -68,7 +69,8 @@ export async function adoptHostCommand(clone: Unconnected, options: AdoptFlags, 
       ),
     )
   if (status === 'planned') return 3
-  showOutcome(adoption, adopted, options, screen)
+  const folder = clone.project.hasContainers ? ` --compose ${shellQuote(clone.project.folder)}` : ''
+  showOutcome({ ...adoption, join: `plenum credentials join --yes${folder}` }, adopted, options, screen)
   if (adopted && adoption.mayWrite) await offerWrites(clone, options, screen)
   return adopted ? 0 : 1
 }
@@ -90,7 +92,17 @@ function showChanges({ added, replaced }: HostChanges, screen: Screen): void {
 }
 
 function showOutcome(
-  { added, replaced, left, places, missing, envLines, comparison, invite }: HostAdoption,
+  {
+    added,
+    replaced,
+    left,
+    places,
+    missing,
+    envLines,
+    comparison,
+    invite,
+    join,
+  }: HostAdoption & { readonly join: string },
   adopted: boolean,
   { environment, overwrite }: AdoptFlags,
   screen: Screen,
@@ -108,7 +120,7 @@ function showOutcome(
     showNeededLines(envLines, screen)
     if (missing.length > 0) screen.say(`plenum.yaml also declares ${listOf(missing)}, which this host does not have.`)
     screen.say(
-      `Next: ${missing.length > 0 ? `promote or set those, or leave them out of ${environment}, then ` : ''}run \`${invite}\` on your own machine, and pipe it to \`plenum credentials join\` here (docs/operate/switch-over.md).`,
+      `Next: ${missing.length > 0 ? `promote or set those, or leave them out of ${environment}, then ` : ''}on your own machine, run ${plenum('apply', environment)}, and pipe \`${invite}\` to \`${join}\` as root here (docs/operate/switch-over.md).`,
     )
   } else if (differing.length === 0) screen.sayAlways('Not adopted: Airflow could not be asked for all of its values.')
   else {

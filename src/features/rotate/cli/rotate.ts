@@ -85,7 +85,7 @@ async function writeRule(
     )
   edits.write()
   screen.say(files.length === 0 ? `plenum.yaml already says to ${rule}` : `${files.join(', ')} now says to ${rule}`)
-  if ((by === 'postgres' || by === 'mysql') && written?.users === undefined)
+  if ((by === 'postgres' || by === 'mysql') && (written?.users.length ?? 0) < 2)
     screen.warn(
       'with one database user, a rotation fails the tasks that have just read the old password',
       'to avoid that, see docs/guides/rotation.md#prepare-the-database',
