@@ -30,7 +30,8 @@ projects:
     variables: { budget: x }`).put('.env', `MAIL_PASSWORD=${CANARY}-mail\n`)
   for (const env of ['dev', 'prod'] as const) {
     await hub.apply(env)
-    await clientOf(env).request('POST', `auth/approle/role/plenum-${hub.name}-airflow/secret-id`, { body: {} })
+    for (const role of ['airflow', 'airflow-page'])
+      await clientOf(env).request('POST', `auth/approle/role/plenum-${hub.name}-${role}/secret-id`, { body: {} })
     await hub.post(env, 'data', 'connections/partner', { data: { conn_type: 'http', password: `${CANARY}-${env}` } })
     await hub.post(env, 'data', 'variables/legacy', { data: { value: 'x' } })
     await hub.apply(env)
