@@ -46,7 +46,9 @@ def as_in_task(name: str) -> Any:
     from airflow.sdk import Connection
 
     text = os.environ["AIRFLOW_CONN_" + name.upper()]
-    return None if text.lstrip().startswith("{") or not hasattr(Connection, "from_uri") else Connection.from_uri(text, name)
+    if text.lstrip().startswith("{") or not hasattr(Connection, "from_uri"):
+        return None
+    return Connection.from_uri(text, name)
 
 
 def extend(order: dict[str, Any], _connections: dict[str, Any]) -> None:
