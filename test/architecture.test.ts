@@ -163,12 +163,14 @@ const TABLE = parseTable({
   'features/server/cli': 'features/cluster testing',
   'features/services/cli': 'features/lifecycle/cli',
   'features/test/model': 'airflow airflow/db airflow/detect core/probe core/verify core/workloads hub',
-  'features/ui': 'features/adopt features/entries features/monitor features/publish features/test',
+  'features/ui': 'features/publish features/ui/routes lru-cache',
+  'features/ui/routes':
+    'features/access features/adopt features/entries features/monitor features/people features/promote features/test',
   'features/ui/cli': 'features/lifecycle/cli',
   'features/upgrade': 'features/admin features/adopt features/doctor features/lifecycle features/publish',
   'features/uses': 'features/doctor',
   // The web UI build fails if any code that it imports from these parts needs Node.
-  web: 'airflow core/access core/apply core/backups core/people core/replaced core/runtime core/store hub server/policy vault preact',
+  web: 'airflow core/apply features/ui features/ui/routes hub preact',
 })
 
 const BASE = [

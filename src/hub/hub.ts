@@ -149,6 +149,8 @@ export interface Project {
    * Default: `name`.
    */
   readonly vaultName?: string
+  /** The result of `newIdsOf`, from the project's catalog. Set if the hub may lack other projects. */
+  readonly newIds?: string | null
   /** The environment variables, files and Vault paths that the project may read values from. Default: no allow list. */
   readonly allow?: AllowList
 }

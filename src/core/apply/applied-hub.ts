@@ -11,8 +11,10 @@ import type { Catalog } from '../../hub/formats/catalog-format.ts'
 import { CatalogError, parseCatalog, trustCatalog } from '../../hub/formats/catalog-trust.ts'
 import { catalogFolder, catalogPath, type DeclaredEntry, type Hub, isProjectName } from '../../hub/index.ts'
 import { listSecrets, readSecret, type VaultClient } from '../../vault/index.ts'
-import { unlessDenied } from './unreadable.ts'
+import { unlessDenied, capabilitiesOn } from './unreadable.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { Project } from '../../features/adopt/index.ts'
+import { abridged } from '../../base/text/plural.ts'
 
 interface Access {
   readonly hub: Hub
@@ -42,6 +44,52 @@ export async function readAppliedHub(at: Access): Promise<Hub> {
   }
 }
 
+export interface VisibleHub {
+  readonly hub: Hub
+  /** Says which catalogs were left out, in whole or in part, because they are invalid. */
+  readonly warnings: readonly string[]
+  /** Whether there are projects that the token may not see. */
+  readonly hidesProjects: boolean
+}
+
+/**
+ * Like `readAppliedHub`, but with only the projects that the token may see. One team's catalog must not affect the
+ * others, so what is invalid is left out, and a project is named as in `named`, whatever its catalog says.
+ * @throws {CommandError | VaultError}
+ */
+export async function readVisibleHub(at: Access, named: readonly Project[]): Promise<VisibleHub> {
+  const { hub, client, signal } = at
+  const listed = await unlessDenied(() => listSecrets(client, hub.vault.mount, catalogFolder(hub.name), signal))
+  const names = new Set(listed === 'hidden' ? [] : listed.filter(isProjectName))
+  if (listed !== 'hidden' && names.size === 0)
+    throw new CommandError('environment-not-applied', 'there are no projects yet', { hint: `run ${plenum('apply')}` })
+  const pathOf = (name: string): string => `${hub.vault.mount}/data/${catalogPath(hub.name, name)}`
+  const may = names.size === 0 ? () => false : await capabilitiesOn(client, [...names].map(pathOf), signal)
+  const visible = [...names].filter((name) => may(pathOf(name), 'read') !== false)
+  if (visible.length === 0)
+    throw new CommandError('entry-denied', 'you have no access to any project', {
+      hint: `ask the hub's operator to run ${plenum('people add')}`,
+    })
+  const warnings: string[] = []
+  const found = await mapBounded(visible, client.pace, (vaultName) => {
+    const project = named.find((one) => (one.vaultName ?? one.name) === vaultName)?.name ?? vaultName
+    const report = (text: string): undefined => void warnings.push(`the catalog of project ${project} ${text}`)
+    return readProject(at, vaultName, names, { project, report }).catch((error: unknown) => {
+      if (!(error instanceof CatalogError)) throw error
+      return report(`${error.message}, so the project is not shown`)
+    })
+  })
+  const catalogs = found.filter((one) => one !== undefined)
+  const projects = catalogs.map(({ project: name, vaultName, owner, newIds }) => ({
+    name,
+    vaultName,
+    owner: owner ?? undefined,
+    newIds,
+  }))
+  const entries = catalogs.flatMap((catalog) => entriesOf(hub, catalog))
+  return { hub: { ...hub, projects, entries }, warnings, hidesProjects: visible.length < names.size }
+}
+
 function unreadable(why: string): CommandError {
   return new CommandError('job-outdated', why, { hint: `run ${plenum('apply')} as the operator` })
 }
@@ -51,6 +99,7 @@ async function readProject(
   { hub, client, signal }: Access,
   vaultName: string,
   vaultNames: ReadonlySet<string>,
+  lenient?: { readonly project: string; readonly report: (text: string) => void },
 ): Promise<Catalog | undefined> {
   const { vault, teams = 'together' } = hub
   const readPart = async (part: number): Promise<string | undefined> => {
@@ -62,13 +111,14 @@ async function readProject(
   const json = await readPart(1)
   if (json === undefined) return undefined
   const first = parseCatalog(json)
-  const project = String(parseRecord(json)?.['project'])
+  const project = lenient?.project ?? String(parseRecord(json)?.['project'])
   if (!isProjectName(project)) throw new CatalogError('is damaged')
   const parts = [first.entries]
   for (let part = 2; part <= first.parts; part += 1) parts.push(parseCatalog((await readPart(part)) ?? '').entries)
   const place = { project, vaultName, vault, teams, vaultNames } as const
   const { catalog, ignored } = trustCatalog({ ...first, entries: parts.flat() }, place)
-  if (ignored.length > 0) throw new CatalogError(`has an invalid ${ignored[0]}`)
+  if (ignored.length > 0 && lenient === undefined) throw new CatalogError(`has an invalid ${ignored[0]}`)
+  if (ignored.length > 0) lenient?.report(`has invalid items, which are not shown: ${abridged(ignored, 3)}`)
   return catalog
 }
 

@@ -19,6 +19,7 @@ import { prefixOf } from './stored.ts'
 import { addToVaultLog, readVaultLog } from './vault-log.ts'
 import { withTimeLimit } from '../../base/concurrency/index.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { hasCheckout } from '../runtime/visitor.ts'
 
 interface LogTarget {
   readonly client: VaultClient
@@ -51,12 +52,14 @@ export async function logRevocation(
   // Team members have permission to remove entries, but not to read the backup state. If all events concern entries,
   // the caller may be a team member, so a failed read is expected.
   const mayBeBlind = revocations.every(({ kind }) => kind.endsWith('-entry'))
-  if (!hasBackups && (state.why === undefined || mayBeBlind)) return
+  // Without a checkout, backups that Vault has no record of cannot be ruled out.
+  if (!hasBackups && (mayBeBlind || (state.why === undefined && hasCheckout(open)))) return
 
   const events = revocations.map((one) => newEvent(one, Date.now(), randomBytes(8)))
   if (parseEvents(events) === undefined)
     return warn(observer, 'the name is too long to be recorded in the revocation log', undefined, 'revocation-unlogged')
   const local = await attempt(async () => {
+    if (!hasCheckout(open)) return events
     addToLocalLog(open, events)
     return readLocalLog(open)
   })
@@ -65,22 +68,24 @@ export async function logRevocation(
     return readVaultLog({ client, hub, signal })
   })
   const copies = { fromVault: inVault.value, others: local.value ?? events }
+  // A visitor gets none of this machine's access to the backups.
   const sent = await Promise.all(
-    destinations.map((one, at) =>
+    (open.visitor ? [] : destinations).map((one, at) =>
       attempt((signal) => send(open, { ...one, isLatest: at === 0 }, copies, signal), DESTINATION_TIMEOUT_MS),
     ),
   )
+  if (!hasBackups && state.why === undefined && inVault.why === undefined) return
   const failures = [known, ...sent].flatMap(({ why }) => why ?? [])
   // The maintenance service copies Vault's log at its next heartbeat.
   const isCopied = open.target.maintenance?.backup !== undefined && inVault.why === undefined
-  if ((destinations.length > 0 || isCopied) && failures.length === 0) return
-  const why = failures.join('; ') || 'this machine has not taken any backups'
+  if ((sent.length > 0 || isCopied) && failures.length === 0) return
+  const why = failures.join('; ') || (open.visitor ? 'the web UI does not write there' : 'this machine has not taken any backups')
   const hint =
     inVault.why === undefined
       ? `the change is recorded in Vault: run ${plenum('backup')} to add it to the revocation log at the backup destination`
-      : local.why === undefined
+      : local.why === undefined && hasCheckout(open)
         ? `the change was not recorded in Vault either (${inVault.why}): run ${plenum('backup')} on this machine`
-        : `the change was not recorded anywhere (${inVault.why}; ${local.why}): repeat this command after any restore`
+        : `the change was not recorded anywhere (${[inVault.why, local.why ?? []].flat().join('; ')}): repeat this command after any restore`
   warn(
     observer,
     `this change is not yet in the revocation log stored with the backups: ${why}`,

@@ -66,6 +66,7 @@ import { isRevokedVersion, PROJECT } from '../../hub/formats/marks.ts'
 import { restartNotes } from './restart-notes.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 import { isEnvVarEntry } from '../../hub/env-var-entry.ts'
+import { editsFiles, hasCheckout } from '../runtime/visitor.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -94,17 +95,17 @@ export async function changeFields(
   const before: Values = content?.fields ?? new Map()
   const changes = restored === undefined ? storedChanges(session.hub, entry, before, request.changes) : request.changes
   const given = withChanges(before, changes)
-  if (restored === undefined) requireUsable(session, entry, content, given)
+  if (restored === undefined) requireUsable(session.hub, entry, content, given)
 
   const edits = listing?.edits ?? new FileEdits(session)
   const notes = [...(listing?.notes ?? [])]
   const old = entry.declared?.external === false ? entry.declared : undefined
-  if (old !== undefined) await requireAllowedReferences(session, [old])
+  if (old !== undefined && hasCheckout(session)) await requireAllowedReferences(session, [old])
   const places =
     old === undefined
       ? new Map<string, string>()
       : changeSources({ open: session, edits, declared: old, type: typeOf(entry, given), notes }, changes)
-  const declared = old && declarationIn(edits.result(), old)
+  const declared = old && (edits.changesContent ? declarationIn(edits.result(), old) : old)
   const after =
     content === undefined && declared !== undefined
       ? await completeFields(session, edits.result(), declared, given)
@@ -119,7 +120,7 @@ export async function changeFields(
     ...fernetKeyWarnings(entry, before, after),
     ...unansweredWarnings(entry, nameOf(session, entry), after),
     // `env_vars` already tells a clone about a secret's listed field.
-    ...(variable !== undefined && entry.kind === 'secret' ? [] : recordChanged(edits, entry.declared, before, after)),
+    ...((variable !== undefined && entry.kind === 'secret') || !editsFiles(session) ? [] : recordChanged(edits, entry.declared, before, after)),
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
@@ -276,7 +277,8 @@ export function inStoredForm({ kind, declared }: Entry, changes: Changes): Chang
   return new Map([...changes].map(([field, value]) => [field, value && stored(field, value)]))
 }
 
-function requireUsable({ hub }: Session, entry: Entry, content: Content | undefined, after: Values): void {
+/** @throws {CommandError} */
+export function requireUsable(hub: Hub, entry: Entry, content: Content | undefined, after: Values): void {
   if (isEnvVarEntry(entry) && [...after.keys()].some((field) => field !== 'value'))
     throw badValue(`${titleOf(entry)} has no fields`, `run ${plenum('set NAME')}`)
   if (after.size === 0)

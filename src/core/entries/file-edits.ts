@@ -11,6 +11,7 @@ import { withDefaultBackend } from '../runtime/backend-choice.ts'
 import { type OpenHub, problemOf, shown } from '../runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { editsFiles } from '../runtime/visitor.ts'
 
 export class FileEdits {
   readonly #open: OpenHub
@@ -102,6 +103,7 @@ export class FileEdits {
   }
 
   #edited(path: string, change: (text: string) => string): Buffer {
+    if (!editsFiles(this.#open)) throw new RangeError('this visitor may not edit files')
     try {
       return encodeLike({ bytes: this.bytes(path) }, change(this.text(path)))
     } catch (error) {

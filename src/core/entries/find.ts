@@ -3,15 +3,7 @@ import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/
 import { listEnvVars, isEnvVarLike, splitEnvVarName, type ListedEnvVar, ENV_PREFIX } from '../../hub/env-var-name.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import {
-  entryName,
-  objectPath,
-  optionKey,
-  restoreHint,
-  teamFolders,
-  type DeclaredEntry,
-  type Hub,
-} from '../../hub/index.ts'
+import { entryName, objectPath, optionKey, restoreHint, teamFolders, type DeclaredEntry, type Hub, vaultNameOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readMounts, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Job } from '../runtime/connect.ts'
@@ -33,6 +25,8 @@ import { ENV_FOLDERS, envNameOf, isEnvVarEntry, isPointer } from '../../hub/env-
 export interface EntryOptions extends OperationOptions {
   /** True if nothing will be written, so a stopped embedded server does not have to be started. Default: false. */
   readonly isDryRun?: boolean | undefined
+  /** With `teams: apart`, several teams may use an ID. It then means the entry that this project's tasks get. */
+  readonly team?: string | undefined
 }
 
 /** An open hub with a connection to its Vault. */
@@ -47,7 +41,7 @@ const NEEDS_STORE = { look: 'unless-new', change: 'always', add: undefined } as 
 
 export function inSession<T>(
   hub: OpenHub,
-  { observer, signal, isDryRun }: EntryOptions,
+  { observer, signal, isDryRun, team }: EntryOptions,
   purpose: keyof typeof NEEDS_STORE,
   work: (session: Session) => Promise<T>,
   as?: Job,
@@ -62,7 +56,7 @@ export function inSession<T>(
     // Airflow does not use this server, so pick any free port and leave the default port available.
     port: 0,
     prepare: (client) => ensureMount(client, hub.hub.vault.mount, signal),
-    work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
+    work: (endpoint, client) => work({ ...hub, observer, signal, team, endpoint, client, mount: hub.hub.vault.mount }),
   })
 }
 
@@ -184,7 +178,14 @@ export async function entryWithId(
   const { hub, client, mount, signal } = session
   const { kind, id } = parseName(name)
   const kinds = kind === undefined ? KINDS : [kind]
-  const declared = requireUnambiguous(entriesWithId(hub, id).filter((one) => kinds.includes(one.kind)))
+  const all = entriesWithId(hub, id).filter((one) => kinds.includes(one.kind))
+  const team = hub.teams === 'apart' ? session.team : undefined
+  const ofTeam = all.filter(({ project }) => project === (team ?? project))
+  if (team !== undefined && ofTeam.length === 0) {
+    const own = await undeclaredNamed(session, kinds, id)
+    if (isLive(own?.stored)) return own
+  }
+  const declared = requireUnambiguous(ofTeam.length > 0 ? ofTeam : all)
   if (declared !== undefined) {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
     if (stored !== 'hidden') return declaredEntry(declared, stored)
@@ -210,7 +211,8 @@ async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: str
   const { hub, client, mount, signal } = session
   const readVersions = (path: string) => unlessDenied(() => readSecretVersions(client, mount, path, signal))
   if (id.split('/').some((part) => ['', '.', '..'].includes(part))) return undefined
-  const teams = [undefined, ...teamFolders(hub)]
+  const isApart = hub.teams === 'apart' && session.team !== undefined
+  const teams = isApart ? [vaultNameOf(hub, session.team)] : [undefined, ...teamFolders(hub)]
   const paths = kinds.flatMap((one) =>
     one === 'secret'
       ? `${hub.vault.projects}/${optionKey(hub, id)}`

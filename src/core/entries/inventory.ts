@@ -31,9 +31,20 @@ export interface Survey {
   readonly stored: ReadonlyMap<string, SecretVersions | undefined>
   /** Checks whether the token may list this folder. If not, only the folder's declared entries are found. */
   isListed(folder: string): boolean
+  /** Set if some metadata came from `recall`: when the oldest of it was read, in Unix ms. */
+  readonly recalledAt?: number | undefined
 }
 
-interface SurveyOptions {
+/** Metadata from an earlier time, by path. */
+export interface Recalled {
+  readonly known: ReadonlyMap<string, SecretVersions>
+  readonly at: number | undefined
+}
+
+/** With more entries than this, reading each one's metadata would keep a page waiting. */
+const MAX_WITHOUT_RECALL = 250
+
+export interface SurveyOptions {
   /** `total` is an estimate, because Vault may also have undeclared entries. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined
   /**
@@ -43,9 +54,13 @@ interface SurveyOptions {
   readonly project?: string | undefined
   /** Metadata that the caller already has, by path. These entries are not requested again individually. */
   readonly known?: ReadonlyMap<string, SecretVersions> | undefined
+  /** Supplies older metadata in place of `known`. Called only for many entries that Vault cannot list with theirs. */
+  readonly recall?: (() => Promise<Recalled>) | undefined
 }
 
-interface SurveyContext extends Reading, Pick<SurveyOptions, 'known'> {
+interface SurveyContext extends Reading {
+  /** Returns the metadata that saves reading some of `count` entries. */
+  readonly knownFor: (count: number) => Promise<SurveyOptions['known']>
   readonly skipped: ReadonlySet<string>
   readonly onRead: (entries: number) => void
 }
@@ -61,7 +76,7 @@ export async function readInventory(reading: Reading): Promise<Entry[]> {
  */
 export async function surveyEntries(
   given: Reading,
-  { project, known, onProgress }: SurveyOptions = {},
+  { project, known, recall, onProgress }: SurveyOptions = {},
 ): Promise<Survey> {
   const { hub } = given
   const skipped = new Set(hub.entries.flatMap((one) => ((project ?? one.project) === one.project ? [] : one.path)))
@@ -70,7 +85,12 @@ export async function surveyEntries(
     done += entries
     onProgress?.(done, Math.max(done, hub.entries.length - skipped.size))
   }
-  const reading = { ...given, known, skipped, onRead }
+  let recalled: Promise<Recalled> | undefined
+  const knownFor: SurveyContext['knownFor'] = async (count) =>
+    recall === undefined || count === 0 || Math.max(count, hub.entries.length) <= MAX_WITHOUT_RECALL
+      ? known
+      : (await (recalled ??= recall())).known
+  const reading = { ...given, knownFor, skipped, onRead }
   const seen: MetadataByPath = new Map()
   const listed: string[] = []
   const isListed = (path: string): boolean => listed.some((folder) => path.startsWith(folder))
@@ -118,7 +138,8 @@ export async function surveyEntries(
   ]
   const hidden = [...seen.keys()].filter((path) => !shown.has(path))
   const copies = [...shown].flatMap(([path, stored]) => (stored && isCopy(stored.customMetadata) ? path : []))
-  return { entries, hidden, copies, stored: shown, isListed: (folder) => isListed(`${folder}/`) }
+  const recalledAt = (await recalled)?.at
+  return { entries, hidden, copies, stored: shown, isListed: (folder) => isListed(`${folder}/`), recalledAt }
 }
 
 /**
@@ -126,8 +147,8 @@ export async function surveyEntries(
  * only in read-only commands.
  * @throws {CommandError | VaultError}
  */
-export async function surveyWithCopies(reading: Reading, onProgress?: SurveyOptions['onProgress']): Promise<Survey> {
-  const survey = await surveyEntries(reading, { onProgress })
+export async function surveyWithCopies(reading: Reading, options: SurveyOptions = {}): Promise<Survey> {
+  const survey = await surveyEntries(reading, options)
   const hidden = new Set(survey.hidden)
   // If a team has its own entry with the same ID, its DAGs get that entry instead of the shared one.
   const own = new Set(survey.entries.flatMap(({ kind, id, stored }) => (isLive(stored) ? `${kind}:${id}` : [])))
@@ -171,10 +192,11 @@ async function readFolder(reading: SurveyContext, folder: string): Promise<Metad
 }
 
 async function readEach(
-  { hub, client, signal, known, skipped, onRead }: SurveyContext,
+  { hub, client, signal, knownFor, skipped, onRead }: SurveyContext,
   paths: readonly string[],
 ): Promise<MetadataByPath> {
   const wanted = paths.filter((path) => !skipped.has(path))
+  const known = await knownFor(wanted.length)
   const read = await mapBounded(wanted, client.pace, async (path) => {
     const stored =
       known?.get(path) ?? (await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal)))

@@ -16,7 +16,9 @@ import { plenum } from '../../base/findings/command-line.ts'
  * adds `db` to plenum.yaml. Without this check, the next password meant for B's entry would be written to A's.
  * @throws {CommandError | VaultError}
  */
-export async function requireOneOwner({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
+export async function requireOneOwner(session: Session, entry: Entry): Promise<void> {
+  const { hub, client, mount, signal, team } = session
+  if (team !== undefined && team === entry.project) return
   const { kind, id, declared } = entry
   if (hub.teams !== 'apart' || declared === undefined || kind === 'secret') return
   const paths = teamFolders(hub)

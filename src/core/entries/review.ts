@@ -46,6 +46,7 @@ import { envNameOf, isEnvVarEntry } from '../../hub/env-var-entry.ts'
 import { restartNotes } from './restart-notes.ts'
 import { declarationIn } from './sources.ts'
 import { requireSplit } from '../apply/unsplit.ts'
+import { editsFiles } from '../runtime/visitor.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -173,7 +174,7 @@ export async function propose(
     for (const step of [
       ...finish(version),
       ...(edits.changesDeclarations ? [publish] : []),
-      ...(summary.envVar ? [list] : []),
+      ...(summary.envVar && editsFiles(session) ? [list] : []),
     ]) {
       try {
         await step()

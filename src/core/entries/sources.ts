@@ -59,6 +59,7 @@ export interface SourceChange {
  */
 export function changeSources(change: SourceChange, changes: Changes): Map<string, string> {
   const { open, edits, declared } = change
+  if (open.visitor !== undefined) return requireVaultOnly(open, declared, changes)
   const due = [...changes].filter(([field, value]) => !agrees(open, declared, field, value))
   // Apply removals first, because a new field may be nested under a removed one.
   due.sort(([, a], [, b]) => Number(a !== undefined) - Number(b !== undefined))
@@ -79,6 +80,24 @@ export function changeSources(change: SourceChange, changes: Changes): Map<strin
       `after the edit, ${visible(wrong?.[0] ?? 'the entry')} would not have the value you entered`,
     )
   return places
+}
+
+/** Whether a field's value is kept only in Vault, so that a change of it edits no file. */
+export function isVaultOnly(declared: DeclaredEntry | undefined, field: string): boolean {
+  const kind = declared?.fields.get(field)?.kind
+  return declared?.external !== false || kind === 'generate' || kind === 'prompt'
+}
+
+/** A visitor neither writes to this machine's files nor learns whether a value matches them. */
+function requireVaultOnly({ hub }: OpenHub, declared: DeclaredEntry, changes: Changes): Map<string, string> {
+  const [field] = [...changes].find(([name, value]) => value === undefined || !isVaultOnly(declared, name)) ?? []
+  if (field === undefined) return new Map()
+  const source = declared.fields.has(definingField(declared, field))
+    ? sourceOf(hub, declaredEntry(declared, undefined), field)
+    : 'plenum.yaml'
+  throw new CommandError('entry-decided-elsewhere', `${visible(field)} of ${titleOf(declared)} comes from ${source}`, {
+    hint: `in the hub's repository, use ${plenum('set')} or ${plenum('restore')}`,
+  })
 }
 
 export function declarationIn({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind' | 'id'>): DeclaredEntry | undefined {

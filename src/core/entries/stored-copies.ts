@@ -5,6 +5,7 @@ import { readCatalog, unlessDenied } from '../apply/index.ts'
 import { type Entry, isLive, versionOf } from './entry.ts'
 import type { Session } from './find.ts'
 import { withStore } from './write.ts'
+import { hasCheckout } from '../runtime/visitor.ts'
 
 /** The paths of each entry's copies, by the entry's path. */
 type AppliedCopies = ReadonlyMap<string, readonly string[]>
@@ -19,6 +20,7 @@ const catalogs = new WeakMap<Session, Map<string, Promise<AppliedCopies>>>()
  */
 export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
   const { stored, copies = [] } = entry
+  if (!hasCheckout(session) && entry.declared !== undefined) return withMarkedCopies(session, entry)
   if (!isLive(stored) || interruptedHistory(stored?.customMetadata ?? {}, versionOf(entry)) !== undefined) return entry
   const kept: string[] = []
   for (const path of new Set([...copies, ...(await appliedCopies(session, entry))])) {
@@ -29,6 +31,17 @@ export async function withStoredCopies(session: Session, entry: Entry): Promise<
       kept.push(path)
   }
   return kept.length + copies.length === 0 ? entry : { ...entry, copies: kept }
+}
+
+/** Without a checkout, a team's catalog names the copies. A path that the token can see must be marked as one. */
+export async function withMarkedCopies(session: Session, entry: Entry): Promise<Entry> {
+  if (hasCheckout(session) || entry.declared === undefined) return entry
+  const copies: string[] = []
+  for (const path of entry.copies ?? []) {
+    const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readState(path)))
+    if (copy === 'hidden' || (isCopyOf(copy.marks, entry.path) && copy.isLive === isLive(entry.stored))) copies.push(path)
+  }
+  return { ...entry, copies }
 }
 
 /** Repeats `withStoredCopies` under the lease, because an apply may have added or removed copies since the review. */

@@ -9,6 +9,7 @@ import { differences, UNREAD, type Value, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 import { typeOf } from './secrecy.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { storedEnvName } from '../../hub/env-var-entry.ts'
 
 export interface ValueChecks {
   /** Tells which encodings the installed providers read. */
@@ -73,11 +74,13 @@ function problemsOfChange(entry: Entry, before: Values, after: Values, hub: Hub 
 }
 
 function envVarProblems(
-  { declared }: Entry,
+  entry: Entry,
   values: ReadonlyMap<string, Value | undefined>,
   changed: ReadonlySet<string>,
 ): ValueProblem[] {
-  return (declared?.envVars ?? []).flatMap((one) => {
+  const name = storedEnvName(entry)
+  const unlisted = name === undefined ? [] : [{ name, field: 'value', isFile: false }]
+  return (entry.declared?.envVars ?? unlisted).flatMap((one) => {
     const value = changed.has(one.field) ? values.get(one.field) : undefined
     const problem = value && envVarProblem(one, textOf(value))
     return problem === undefined ? [] : { ...problem, field: one.field }

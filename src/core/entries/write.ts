@@ -6,7 +6,7 @@
  */
 import { unlessDenied } from '../apply/index.ts'
 import { type CustomMetadata, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
-import { COMMAND_SOURCE } from '../../hub/formats/marks.ts'
+import { COMMAND_SOURCE, UI_SOURCE } from '../../hub/formats/marks.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type SecretData } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
@@ -107,9 +107,9 @@ export function raceLost(session: Session, now: Entry): CommandError {
  * Returns Plenum's custom metadata for an entry's first version. The metadata flags an entry whose values exist only in
  * Vault. `plenum apply` never deletes such an entry, even if it is missing from plenum.yaml.
  */
-export function firstMarks({ hub }: Session, { project = '', declared }: Entry): CustomMetadata {
+export function firstMarks({ hub, visitor }: Session, { project = '', declared }: Entry): CustomMetadata {
   const marks = marksOf({ hub: hub.name, project, owner: hub.projects.find(({ name }) => name === project)?.owner })
-  return declared?.external === false ? marks : { ...marks, [SOURCE]: COMMAND_SOURCE }
+  return declared?.external === false ? marks : { ...marks, [SOURCE]: visitor ? UI_SOURCE : COMMAND_SOURCE }
 }
 
 /** Replaces the entry's custom metadata with `marks`. `version` is the entry's current version. */

@@ -44,6 +44,8 @@ const ROTATION = z.object({
 const USES = z.array(z.object({ file: text, line: whole, dags: z.array(text), isPossible: z.literal(true).optional() }))
 const COMPUTED = z.object({ count: whole, uses: USES }).optional()
 
+const TOTALS = z.object({ uses: whole, dags: whole, possibleDags: whole }).optional()
+
 const ENTRY = z.object({
   kind: z.enum(['connection', 'variable', 'secret']),
   id: text,
@@ -52,8 +54,9 @@ const ENTRY = z.object({
   staleCopies: z.array(text).optional(),
   rotation: ROTATION.optional(),
   uses: USES.optional(),
-  useTotals: z.object({ uses: whole, dags: whole, possibleDags: whole }).optional(),
+  useTotals: TOTALS,
   isNeeded: z.literal(true).optional(),
+  envUses: z.array(z.object({ name: text, uses: USES.optional(), useTotals: TOTALS })).optional(),
 })
 
 const PART = z.object({

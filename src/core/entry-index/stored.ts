@@ -22,6 +22,8 @@ import { parsePart } from './schema.ts'
 export const REFRESH_MS = 600_000
 const ATTEMPTS = 3
 
+export type IndexReading = Pick<Session, 'client' | 'mount' | 'hub' | 'signal'>
+
 export type WholeIndex = Omit<EntryIndex, 'parts'>
 
 interface StoredIndex {
@@ -64,7 +66,7 @@ export async function readChangeList(
 }
 
 /** Reads all parts of a project's index and joins them. @throws {VaultError} */
-export async function readIndex(session: Session, vaultName: string): Promise<StoredIndex> {
+export async function readIndex(session: IndexReading, vaultName: string): Promise<StoredIndex> {
   const parts: StoredPart[] = []
   const parsed: EntryIndex[] = []
   while (parts.length < (parsed[0]?.parts ?? 1)) {
@@ -85,7 +87,7 @@ export async function readIndex(session: Session, vaultName: string): Promise<St
   return { vaultName, index: { ...head, entries, copies, ...(shared.length > 0 && { shared }) }, parts }
 }
 
-async function readPart({ client, mount, hub, signal }: Session, vaultName: string, part: number): Promise<StoredPart> {
+async function readPart({ client, mount, hub, signal }: IndexReading, vaultName: string, part: number): Promise<StoredPart> {
   const read = await readSecret(client, mount, indexPath(hub.name, vaultName, part), { signal })
   if (read.kind !== 'found') return { version: read.kind === 'absent' ? 0 : read.version }
   const { json } = read.data.reveal()

@@ -31,7 +31,7 @@ export async function checkAirflowAddress({ session, watched }: CheckContext, is
   const about = { subject: address }
   const request = { folder: hub.folder, kind: 'server', target: `Vault at ${address}`, sends: [] } as const
   // A request from the web UI must not wait for a prompt in the server's terminal.
-  if (session.onlyToken !== undefined)
+  if (session.visitor !== undefined)
     return { findings: [notChecked(`airflow_address ${address}`, `run ${plenum('status')}`, about)] }
   if ((await consent?.obtain(request)) === false)
     return { findings: [notChecked(`airflow_address ${address} is not trusted`, TRUST_HINT, about)] }

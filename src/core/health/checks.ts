@@ -20,7 +20,7 @@ import { checkKeyShares } from './key-shares.ts'
 import { checkLastProbe, isPassedProbe } from './last-probe.ts'
 import { checkMaintenance } from './maintenance.ts'
 import { checkMasking } from './masking.ts'
-import { denied, note, notChecked, type Outcome, problemsOf, resultOf } from './outcome.ts'
+import { denied, note, notChecked, type Outcome, problemsOf, resultOf, checkoutNeeded } from './outcome.ts'
 import { checkRevocations } from './revocations.ts'
 import { checkRoleLogins } from './role-logins.ts'
 import { checkRotationAdmins } from './rotation-admins.ts'
@@ -34,6 +34,7 @@ import { checkContainers } from './containers.ts'
 import { checkEnvFiles } from './env-files.ts'
 import { envVarsOf } from '../../hub/env-vars.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { hasCheckout } from '../runtime/visitor.ts'
 
 export type CheckName =
   | 'server'
@@ -75,6 +76,8 @@ interface Check {
   /** The checks to wait for, if they are selected. They come earlier in the list. */
   readonly after?: readonly CheckName[]
   readonly needsOperator?: true
+  /** Reads this machine's files or containers. */
+  readonly needsCheckout?: true
   /** The check has no result at all in a hub to which it does not apply. */
   readonly appliesTo?: (hub: OpenHub) => boolean
   /** A command that runs the check. Default: `status`. */
@@ -93,11 +96,11 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   revocations: { title: 'active revocations', run: checkRevocations, needsOperator: true },
   exposures: { title: 'exposed secrets', run: checkExposures, after: ['drift'], needsOperator: true },
   unfinished: { title: 'unfinished operations', run: checkUnfinished },
-  'dag-ids': { title: 'ids in DAGs', run: checkDagIds },
+  'dag-ids': { title: 'ids in DAGs', run: checkDagIds, needsCheckout: true },
   credentials: { title: 'expiry', run: checkCredentials, needsOperator: true },
-  'role-files': { title: 'credential files', run: checkFiles },
+  'role-files': { title: 'credential files', run: checkFiles, needsCheckout: true },
   'role-secret-id': { title: 'secret IDs', run: checkLiveSecretIds, needsOperator: true },
-  'managed-settings': { title: 'managed services', run: checkManagedSettings },
+  'managed-settings': { title: 'managed services', run: checkManagedSettings, needsCheckout: true },
   airflow: { title: 'lookups in Airflow', run: checkLastProbe, command: 'verify' },
   'airflow-address': {
     title: 'airflow_address',
@@ -107,6 +110,7 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   'chart-values': {
     title: "the chart's generated values",
     run: ({ session }) => checkChartValues(session),
+    needsCheckout: true,
     appliesTo: ({ hub, target }) =>
       target.chartValues !== undefined ||
       (target.airflowLocation?.kubernetes !== undefined && envVarsOf(hub, { kind: 'airflow' }).length > 0),
@@ -114,17 +118,20 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   'service-env': {
     title: 'env files',
     run: checkEnvFiles,
+    needsCheckout: true,
     appliesTo: (open) => open.served?.environment === open.environment || hasExports(open),
   },
   'container-state': {
     title: 'running containers',
     run: checkContainers,
+    needsCheckout: true,
     appliesTo: ({ hub, served }) => served !== undefined || hub.projects.some(({ services }) => services !== undefined),
   },
   masking: { title: 'log masking', run: checkMasking },
   backend: {
     title: 'the secrets backend',
     run: ({ session }) => checkBackend(session),
+    needsCheckout: true,
     appliesTo: mayLackBackend,
   },
   rotations: { title: 'rotations', run: checkRotations, after: ['drift'], needsOperator: true },
@@ -199,12 +206,13 @@ export async function measure(session: Session, selection: Selection): Promise<O
 }
 
 async function runOne(
-  { title, run, needsOperator }: Check,
+  { title, run, needsOperator, needsCheckout }: Check,
   context: CheckContext,
   earlier: readonly Outcome[],
 ): Promise<Outcome> {
   if (run === undefined) throw new RangeError(`the view must check ${title} itself`)
   if (needsOperator && context.isTeammate) return { findings: [denied(title)] }
+  if (needsCheckout && !hasCheckout(context.session)) return { findings: [checkoutNeeded(title)] }
   try {
     return await run(context, earlier)
   } catch (error) {

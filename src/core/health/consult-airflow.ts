@@ -69,8 +69,11 @@ async function ask(session: Session, options: Consultation): Promise<AirflowRepo
 function reasonNotToAsk(session: Session, { asksAirflow, rejected, earlier }: Consultation): CheckResult | undefined {
   if (asksAirflow === false)
     return notChecked('only this machine was asked', 'run the command without --no-airflow or --airflow')
-  // The web UI acts with a visitor's token, and a visitor must not start programs on this machine.
-  if (session.onlyToken !== undefined) return notChecked('the web UI starts no probe', `run ${plenum('verify')}`)
+  // A visitor must not start programs on this machine.
+  if (session.visitor !== undefined) {
+    const reason = session.borrowed ? 'the embedded server is stopped' : 'the web UI starts no probe'
+    return notChecked(reason, `run ${plenum('verify')}`)
+  }
   const location = locationOf(session)
   // `plenum run` starts an interpreter together with the server, so neither runs now. Containers are asked, and fail.
   // Another command's temporary server would answer, and then stop.

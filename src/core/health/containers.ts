@@ -84,7 +84,7 @@ async function checkEnvironment(session: Session, container: InspectedContainer)
   // A running container keeps the folder that the link led to when it started.
   if (read === undefined && isRelinkedSince(session, startedAt)) {
     // A visitor of the web UI must not start programs in containers.
-    if (session.onlyToken !== undefined) return [notChecked(`the environment of container ${visible(service)}`)]
+    if (session.visitor !== undefined) return [notChecked(`the environment of container ${visible(service)}`)]
     const args = ['exec', id, 'cat', `${MOUNTED.target}/${MOUNTED.environment}`]
     const name = (await runDocker(dockerOf(session, session.signal), args)).stdout.trim()
     read = session.hub.environments.has(name) ? name : 'an earlier credential folder'

@@ -18,13 +18,14 @@ import { findRedeclared } from './applied.ts'
 import type { CheckContext } from './context.ts'
 import { addressOfEntry, type EntryStates } from './entry-states.ts'
 import { accessDeniedGap, byProject, type Checked } from './metrics.ts'
-import { denied, type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { denied, type Finding, listed, note, notChecked, type Outcome, problem, checkoutNeeded } from './outcome.ts'
 import { pendingFindings } from './pending.ts'
 import { watchedRoles } from '../credentials/watched-roles.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { pendingEnvVarHint } from '../plan/rows.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { listEnvVars } from '../../hub/env-var-name.ts'
+import { hasCheckout } from '../runtime/visitor.ts'
 
 const overwriteHint = (): string =>
   `run ${plenum('apply --overwrite')}, which shows the change and asks before undoing it`
@@ -33,11 +34,11 @@ const overwriteHint = (): string =>
  * Checks drift for a user who is not allowed to run `plenum apply`. Compares version numbers only.
  * Comparing values could report false drift, because this user's `.env` may differ from the one that was applied.
  */
-function driftOfVersions({ changed }: EntryStates): Outcome {
+function driftOfVersions({ changed }: EntryStates, unchecked: (part: string) => Finding): Outcome {
   return {
     findings: [
       ...versionFindings(changed, `ask the hub's operator to review this with ${plenum('plan')}`),
-      denied('values, policies and roles'),
+      unchecked('values, policies and roles'),
     ],
   }
 }
@@ -59,7 +60,7 @@ function versionFindings(changed: readonly Entry[], hint: string): Finding[] {
 export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const { session, isStopped, isTeammate, comparesValues, values } = context
   const states = await context.states()
-  if (isTeammate) return driftOfVersions(states)
+  if (isTeammate || !hasCheckout(session)) return driftOfVersions(states, isTeammate ? denied : checkoutNeeded)
   const warnings: Finding[] = []
   if (context.isCheckoutBehind)
     warnings.push(

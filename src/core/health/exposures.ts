@@ -17,7 +17,10 @@ export async function checkExposures(context: CheckContext): Promise<Outcome> {
   for (const exposure of await listOpenExposures(session)) {
     const { of } = exposure
     const seen = { ...(await states()), values: comparesValues ? values : undefined }
-    const remaining = await findRemaining(session, exposure, seen)
+    const first = await findRemaining(session, exposure, seen)
+    // Only a value tells whether a changed entry is still exposed, and the web UI must not lose sight of one that is.
+    const isOpen = session.visitor !== undefined && first.entries.some(({ needs }) => needs === 'unread')
+    const remaining = isOpen ? await findRemaining(session, exposure, { ...seen, values }) : first
     const steps = nextSteps(session, remaining)
     const accept = `\n${acceptHint(of)}`
     for (const step of steps)

@@ -16,6 +16,9 @@ import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
 import { type Outcome, problem } from './outcome.ts'
 import { readPublished } from './published.ts'
+import { type DatedSection, parseStatus } from '../../hub/formats/status-format.ts'
+import type { Session } from '../entries/find.ts'
+import { hasCheckout } from '../runtime/visitor.ts'
 
 const UNMONITORED = "Airflow's logins (not monitored)"
 
@@ -27,7 +30,16 @@ export const HEARTBEAT: VaultRecord<Heartbeat | undefined> = {
   ifDamaged: () => undefined,
 }
 
-export async function checkMaintenance({ session, isCheckoutBehind }: CheckContext): Promise<Outcome> {
+/** Returns the newest published result of each section, from an apply or from the service. @throws {VaultError} */
+export async function readPublishedSections(session: Session): Promise<DatedSection[]> {
+  const { sections, maintenance } = await readPublished(session)
+  const ofService = maintenance === undefined ? [] : parseStatus((await readRecord(HEARTBEAT, session)).content?.status)
+  const all = [...sections, ...ofService].sort((a, b) => a.at - b.at)
+  return [...new Map(all.map((one) => [one.name, one])).values()]
+}
+
+export async function checkMaintenance({ session, ...context }: CheckContext): Promise<Outcome> {
+  const isCheckoutBehind = context.isCheckoutBehind === true || !hasCheckout(session)
   const [{ content }, published] = await Promise.all([readRecord(HEARTBEAT, session), readPublished(session)])
   const isBehind = content !== undefined && content.declarations !== (published.maintenance ?? content.declarations)
   const { client, hub, signal } = session

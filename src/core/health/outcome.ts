@@ -6,6 +6,7 @@ import type { SectionName, StatusFinding } from '../../hub/formats/status-format
 import type { Address } from '../plan/index.ts'
 import type { Checked } from './metrics.ts'
 import { storedEnvName } from '../../hub/env-var-entry.ts'
+import { plenum } from '../../base/findings/command-line.ts'
 
 /** By default, `code` is the check's name, and the evidence is from this machine. */
 export interface Finding extends StatusFinding, Partial<Omit<CheckResult, keyof StatusFinding>> {
@@ -92,4 +93,8 @@ export function resultOf(code: string, finding: Finding): CheckResult {
     evidence: state === 'not-checked' ? null : THIS_MACHINE,
     ...rest,
   }
+}
+
+export function checkoutNeeded(part: string): Finding {
+  return notChecked(part, `run ${plenum('status')} in the hub's repository`)
 }

@@ -14,6 +14,7 @@ import { revocationCheck } from '../replaced/write-check.ts'
 import { holderOf } from './identity.ts'
 import type { OpenHub } from './open-hub.ts'
 import { addWritten } from './written.ts'
+import { hasCheckout } from './visitor.ts'
 
 const tokens = new WeakMap<VaultClient, Promise<TokenInfo | undefined>>()
 
@@ -39,7 +40,7 @@ export function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Autho
     if (author !== undefined) return author
     const token = await tokenOf(client)
     const identity = token === undefined ? {} : identityOf(hub, token)
-    const place = pipelineOf(hub.env) ?? (identity.person === undefined ? localUser() : {})
+    const place = pipelineOf(hub.env) ?? (identity.person === undefined && hasCheckout(hub) ? localUser() : {})
     const found = { via: hub.commandName ?? 'library', ...identity, ...place }
     if (token !== undefined) author = found
     return found
@@ -62,12 +63,12 @@ function tokenOf(client: VaultClient): Promise<TokenInfo | undefined> {
   return token
 }
 
-function identityOf({ hub, target, env }: OpenHub, token: TokenInfo): Author {
+function identityOf({ hub, target, env, visitor }: OpenHub, token: TokenInfo): Author {
   const { kind, name } = holderOf(hub, token)
   if (kind === 'person') return { person: name }
   if (kind === 'role') return { role: token.metadata['role_name'] ?? token.metadata['role'] }
   // A command that starts the embedded server uses the root token on behalf of the operator.
-  const isOperator = name === 'root' && target.kind === 'embedded' && !env.get('VAULT_TOKEN')
+  const isOperator = name === 'root' && target.kind === 'embedded' && !(visitor ?? env.get('VAULT_TOKEN'))
   return isOperator ? { role: operatorName(hub) } : { token: name }
 }
 

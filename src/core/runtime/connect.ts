@@ -99,8 +99,11 @@ export function connect(hub: OpenHub, options: ConnectOptions): VaultClient {
  */
 export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider {
   const { as, endpoint, issued, env = hub.env.all() } = options
-  if (hub.onlyToken !== undefined) return staticToken(hub.onlyToken)
   if (issued !== undefined) return appRoleTokens(issued)
+  if (hub.visitor !== undefined) {
+    if (typeof as !== 'object') return staticToken(hub.visitor.token)
+    throw new CommandError('credentials-missing', `the web UI does not use this machine's login of role ${as.name}`)
+  }
   if (typeof as === 'object') return roleTokens(hub, as, options)
   const own = as === 'operator' ? undefined : jobTokens(hub, as, endpoint, env)
   return own ?? operatorTokens(hub, as, endpoint, env)
@@ -111,7 +114,7 @@ export type LoginSource = 'VAULT_TOKEN' | 'session' | 'embedded' | 'auth' | 'tok
 
 /** Runs no program, so it reports `token-helper` only after `connect` has got a token from the helper. */
 export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): LoginSource {
-  if ((hub.onlyToken ?? readVaultEnvironment(env).token) !== undefined) return 'VAULT_TOKEN'
+  if ((hub.visitor ?? readVaultEnvironment(env).token) !== undefined) return 'VAULT_TOKEN'
   if (readSession(hub, endpoint) !== undefined) return 'session'
   if (endpoint.storeId !== undefined) return 'embedded'
   if (hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient') return 'auth'

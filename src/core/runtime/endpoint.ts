@@ -48,7 +48,7 @@ export const DEFAULT_ADDRESS = 'http://127.0.0.1:8200'
 
 /** @throws {CommandError} if the embedded server is not running, or the user does not accept the address. */
 export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.all()): Promise<Endpoint> {
-  return afterConsent(hub, await locateVault(hub, env))
+  return hub.visitor?.endpoint ?? afterConsent(hub, await locateVault(hub, env))
 }
 
 /** Returns the endpoint once credentials may be sent to it. @throws {CommandError} */

@@ -8,6 +8,7 @@ import { SERVICE_VAULT } from './service/vault.ts'
 import { refusalOfLocalVault } from './served.ts'
 import { findServiceStore } from './service/store.ts'
 import { hasStore } from './store-location.ts'
+import { hasCheckout } from './visitor.ts'
 
 /**
  * Returns undefined for a remote Vault. If VAULT_ADDR is set, every command except `up` uses that Vault instead.
@@ -17,7 +18,7 @@ export function localVaultOf(
   hub: OpenHub,
   { VAULT_ADDR = '' }: NodeJS.ProcessEnv = hub.env.all(),
 ): LocalVault | undefined {
-  if (hub.target.kind === 'remote' || VAULT_ADDR !== '') return undefined
+  if (hub.target.kind === 'remote' || VAULT_ADDR !== '' || !hasCheckout(hub)) return undefined
   requireLocalAllowed(hub)
   return hub.target.kind === 'service' ? SERVICE_VAULT : EMBEDDED_VAULT
 }

@@ -14,7 +14,6 @@ import {
   readHubText,
   type VaultTarget,
 } from '../../hub/index.ts'
-import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { type ConfigFolder, configFolder } from './config-folder.ts'
 import type { ConsentOptions } from './consent.ts'
@@ -44,6 +43,7 @@ import { withDefaultBackend } from './backend-choice.ts'
 import { isServiceCopy } from './service-copy.ts'
 import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
 import { withSettings } from '../../hub/pages.ts'
+import type { Visitor } from './visitor.ts'
 
 export * from './find-hub.ts'
 
@@ -80,11 +80,8 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName' 
   readonly config: ConfigFolder
   /** The environment that this folder's containers read, if one was chosen. */
   readonly served?: Served | undefined
-  /**
-   * Set when acting on behalf of another user. All requests then use this token, and a stopped embedded server is not
-   * started.
-   */
-  readonly onlyToken?: Sensitive<string> | undefined
+  /** Set when acting for a user of the web UI. */
+  readonly visitor?: Visitor | undefined
   /**
    * Set if the embedded server is stopped and this process has started a temporary server on the same store. The
    * temporary server is not recorded in `server.json`. See borrowed-store.ts.
@@ -115,9 +112,9 @@ export function openHub(options: HubOptions, observer: Observer, references: Ref
 
 /** Reads the hub's files again, for the same environment and with the same variables. @throws {ProblemsError} */
 export function reopenHub(open: OpenHub, references: ReferenceCheck): OpenHub {
-  const { hub, environment, env, consent, commandName, isUpgrading, onlyToken, borrowed } = open
+  const { hub, environment, env, consent, commandName, isUpgrading, visitor, borrowed } = open
   const options = { hub: hub.file, environment, processEnv: env.all(), consent, commandName, isUpgrading }
-  return { ...openHub(options, silent, references), onlyToken, borrowed }
+  return { ...openHub(options, silent, references), visitor, borrowed }
 }
 
 /** Returns which references a plan must resolve: those of `project`, or those of the whole hub if it is undefined. */

@@ -32,9 +32,8 @@ export function withVault<T>(options: VaultWork<T>): Promise<T> {
 
 async function openSession<T>(options: VaultWork<T>): Promise<T> {
   const { hub, env, as, intent, prepare, readOnly = false } = options
-  // `onlyToken` means that Plenum is acting for another user. Never start a server in that case, because `work` would
-  // run with a root token instead of the user's token.
-  if (hub.onlyToken !== undefined || options.endpoint !== undefined) return onRunning(options)
+  // Never start a server for a visitor, because `work` would run with a root token instead of the visitor's.
+  if (hub.visitor !== undefined || options.endpoint !== undefined) return onRunning(options)
   const local = localVaultOf(hub, env)
   if (local === undefined) return onRunning(options)
   return local.hold(options, async (endpoint, root) => {

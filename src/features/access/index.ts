@@ -1,2 +1,3 @@
 /** The exports of `access` that other features use. */
 export { readLastReview } from './last-review.ts'
+export { type AccessShown, showAccess } from './show.ts'

@@ -13,13 +13,14 @@ import { readLastReview } from './last-review.ts'
 import { isoSecond } from '../../base/text/time.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { envVarsNamed } from '../../hub/pages.ts'
+import type { Kind } from '../../core/entries/entry.ts'
 
 export interface AccessShown {
   readonly holders: readonly {
     readonly kind: string
     readonly name: string
     readonly policies: readonly string[]
-    readonly entries: readonly { kind: string; id: string; permission: EntryPermission; policies: readonly string[] }[]
+    readonly entries: readonly { kind: Kind; id: string; path: string; permission: EntryPermission; policies: readonly string[] }[]
   }[]
   /** Vault paths that could not be read or evaluated. */
   readonly unseen: readonly string[]
@@ -48,7 +49,7 @@ export function showAccess(open: OpenHub, name: string | undefined, options: Ent
       const acl = widestAcl(granted, holder.policies, Date.now())
       const reached = (isNamed ? all : entries).flatMap(({ kind, id, path, copies = [] }) => {
         const found = accessToEntry(acl, mount, [path, ...copies])
-        return found ? { kind, id, ...found } : []
+        return found ? { kind, id, path, ...found } : []
       })
       if (!isNamed && reached.length === 0) return []
       return { kind: holder.kind, name: holder.name, policies: holder.policies, entries: reached }

@@ -35,7 +35,7 @@ export function noLocalStore(hub: OpenHub, hint: string): CommandError {
  */
 export async function withVaultAsIs<T>(options: VaultWork<T>): Promise<T> {
   const { hub, observer, signal } = options
-  if (!usesService(hub) || lacksLocalStore(hub) || hub.onlyToken !== undefined) return withVault(options)
+  if (!usesService(hub) || lacksLocalStore(hub) || hub.visitor !== undefined) return withVault(options)
   const { withService } = await import('../../core/runtime/service/start.ts')
   return withService(hub, { observer, signal, readOnly: true }, (endpoint) =>
     withVault({ ...options, endpoint, as: 'backup', env: {} }),

@@ -14,19 +14,19 @@ import {
   optionKey,
   pathsOfObject,
 } from '../../hub/index.ts'
-import { readConnectionText } from '../../hub/connection-text.ts'
+import { readConnectionText, NO_TYPE } from '../../hub/connection-text.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import { SNOWFLAKE_PASSWORD, snowflakeKeyAdvice } from '../../airflow/snowflake.ts'
 import { hasSnowflakePassword, misspeltType } from '../../hub/value-problems.ts'
-import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { isKeptInMemory } from '../../core/entries/alert-list.ts'
-import { badValue, storedChanges } from '../../core/entries/change-fields.ts'
+import { badValue, storedChanges, requireUsable } from '../../core/entries/change-fields.ts'
 import { type Values, withChanges } from '../../core/entries/content.ts'
 import { declareExternal, requireNotExcluded } from '../../core/entries/declarations.ts'
-import { type Entry, isLive, type Kind } from '../../core/entries/entry.ts'
+import { type Entry, isLive, type Kind, titleOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { inSession, nameOf, requireFree, type Session, entryExistsError } from '../../core/entries/find.ts'
 import {
@@ -46,6 +46,8 @@ import type { Shape } from '../../hub/hub.ts'
 import { served } from './serve-added.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
 import { defaultProject } from '../../hub/default-project.ts'
+import { editsFiles } from '../../core/runtime/visitor.ts'
+import { withMarkedCopies } from '../../core/entries/stored-copies.ts'
 
 export interface NewEntry {
   readonly kind: Kind
@@ -68,40 +70,50 @@ export interface NewEntry {
   readonly value: Sensitive<string> | ((shape?: Shape) => Promise<Sensitive<string>>)
 }
 
+type Added = Omit<NewEntry, 'value'> & { readonly value: NewEntry['value'] | Values }
+
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions): Promise<EntryChanged> {
-  return inSession(hub, options, 'add', async (session) => {
+  return inSession(hub, options, 'add', (session) => addIn(session, asked, options))
+}
+
+/** Like `addEntry`, and also takes the value as fields. For a visitor who edits no files, the entry stays undeclared. */
+export async function addIn(session: Session, asked: Added, options: ChangeOptions): Promise<EntryChanged> {
+    const { hub } = session
     const {
       kind,
       id,
       project: given,
       value,
-    } = asked.kind === 'secret' ? await withProject(hub.hub, asked, options) : asked
+    } = asked.kind === 'secret' ? await withProject(hub, asked, options) : asked
     const known = await requireFree(session, kind, id)
     const declared = known?.declared
-    const project = given ?? declared?.project ?? (await projectFor(hub.hub, id, options))
-    if (hub.hub.projects.length > 0) requireProject(hub.hub, project)
+    const project = given ?? declared?.project ?? (await projectFor(hub, id, options))
+    if (hub.projects.length > 0) requireProject(hub, project)
     if (known !== undefined && declared !== undefined && (!declared.external || declared.project !== project))
       throw entryExistsError(session, known)
-    const entry = await requireFreePath(session, {
+    const free = await requireFreePath(session, {
       kind,
       id,
       project,
       declared,
       stored: undefined,
-      ...pathsOfNew(hub.hub, declared ?? { kind, id, project }),
+      ...pathsOfNew(hub, declared ?? { kind, id, project }),
     })
+    const entry = await withMarkedCopies(session, free)
     const edits = new FileEdits(session)
-    if (declared === undefined) declareExternal(session, edits, { kind, id, project })
+    if (declared === undefined && editsFiles(session)) declareExternal(session, edits, { kind, id, project })
     // Validate the edited plenum.yaml before prompting for a value.
-    const declaration = declarationIn(edits.result(), entry)
+    const declaration = editsFiles(session) ? declarationIn(edits.result(), entry) : undefined
     const text = typeof value === 'function' ? await value(declared?.shape) : value
-    const fields = withChanges(new Map(), storedChanges(hub.hub, entry, new Map(), FIELDS_OF[kind](id, text)))
+    const entered = text instanceof Sensitive ? FIELDS_OF[kind](id, text) : text
+    const fields = withChanges(new Map(), storedChanges(hub, entry, new Map(), entered))
+    if (!(text instanceof Sensitive)) requireComplete(hub, entry, fields)
     const data = assembleData(kind, fields)
     const shapeNotes = declaration === undefined ? [] : recordAdded(edits, declaration, fieldsOf(entry, data))
     const how = withFieldNames({ kind: 'put', data })
     const { save, mark } = writeSteps(session, entry, how)
-    const hidden = envVarDefining(hub.hub, kind, id)?.name
+    const hidden = envVarDefining(hub, kind, id)?.name
     const added = await propose(
       session,
       {
@@ -110,13 +122,14 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
         edits,
         fields: [...fields.keys()].map((name) => ({ name, change: 'added', place: null })),
         notes: [
-          ...checkValues(entry, new Map(), fields, { hub: hub.hub, allowInvalid: options.allowInvalid }),
+          ...checkValues(entry, new Map(), fields, { hub: hub, allowInvalid: options.allowInvalid }),
           ...(hasSnowflakePassword(entry, data)
             ? [`this connection ${SNOWFLAKE_PASSWORD}; ${snowflakeKeyAdvice(id)}`]
             : []),
           ...misspeltType(typeOf(entry, fields)),
           ...shapeNotes,
-          ...(isKeptInMemory(hub.hub, entry)
+          ...(declared === undefined ? similarIdNotes(hub, entry) : []),
+          ...(isKeptInMemory(hub, entry)
             ? [`restart a running Airflow, so that its alerts have ${id} in an outage`]
             : []),
           ...(hidden === undefined
@@ -136,7 +149,20 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
       options,
     )
     return served(session, added)
-  })
+}
+
+/** Makes the checks for a form's fields that `FIELDS_OF` makes for a text. @throws {CommandError} */
+function requireComplete(hub: Hub, entry: Entry, fields: Values): void {
+  if (entry.kind === 'connection' && !fields.has('conn_type')) throw badValue(NO_TYPE.problem, NO_TYPE.hint)
+  const [empty] = [...fields].find(([, value]) => entry.kind === 'secret' && value.reveal() === '') ?? []
+  if (empty !== undefined) throw badValue(`${visible(empty)} has no value`, 'fill it in')
+  requireUsable(hub, entry, undefined, fields)
+}
+
+function similarIdNotes({ entries }: Hub, { kind, id }: Entry): string[] {
+  const spelling = (name: string): string => name.toLowerCase().replaceAll('-', '_')
+  const similar = entries.filter((one) => one.kind === kind && spelling(one.id) === spelling(id))
+  return similar.map((one) => `${titleOf(one)} already exists, and differs only in case or in - and _`)
 }
 
 export function pathsOfNew(
@@ -179,7 +205,7 @@ export async function requireFreePath(session: Session, entry: Entry): Promise<E
  * Resolves a service secret's project and returns the secret with its id in the form `PROJECT/NAME`.
  * @throws {CommandError}
  */
-async function withProject(hub: Hub, secret: NewEntry, options: ChangeOptions): Promise<NewEntry> {
+async function withProject(hub: Hub, secret: Added, options: ChangeOptions): Promise<Added> {
   const [, named, name = ''] = /^(?:([^/]*)\/)?(.*)$/s.exec(secret.id) ?? []
   if (named !== undefined && secret.project !== undefined && named !== secret.project)
     throw usageError(
@@ -215,7 +241,7 @@ function connectionFields(id: string, text: Sensitive<string>): Values {
   return reading.fields
 }
 
-export async function projectFor(hub: Hub, id: string, { chooseProject }: ChangeOptions): Promise<string> {
+export async function projectFor(hub: Hub, id: string, { chooseProject }: Pick<ChangeOptions, 'chooseProject'>): Promise<string> {
   const names = hub.projects.map(({ name }) => name)
   if (names.length <= 1) return defaultProject(names)
   const [only, ...more] = names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))

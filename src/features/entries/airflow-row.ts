@@ -21,7 +21,7 @@ const WITH_DATABASE: readonly Component[] = ['api-server', 'all', 'scheduler']
 
 export async function reachAirflow(session: Session): Promise<ReachedAirflow | Obstacle> {
   // A visitor of the web UI must not start programs on this machine.
-  if (session.onlyToken !== undefined)
+  if (session.visitor !== undefined)
     return { cause: 'no-consent', message: 'the web UI does not ask Airflow', hint: 'use the command line' }
   if (session.isDryRun === true && locationOf(session) !== undefined)
     return { cause: 'no-consent', message: 'a dry run does not ask Airflow', hint: 'omit --dry-run' }

@@ -62,10 +62,10 @@ async function clientOf(
   return typeof borrowed === 'object' ? connect(session, { as: role, endpoint, issued: borrowed }) : undefined
 }
 
-export async function standInReader(session: Session, role: HubRole, kind: Kind): Promise<RoleReader> {
+export async function standInReader(session: Session, role: HubRole, kind: Kind, namesOnly = false): Promise<RoleReader> {
   const { hub, client, mount, signal } = session
   const standIn = await standInFor(client, role, signal)
-  const why = hasExternalLogin(role)
+  const why = namesOnly ? `Plenum did not log in as role ${role.name}` : hasExternalLogin(role)
     ? 'Airflow has its own login, and Plenum cannot use it'
     : `your token does not let Plenum log in as role ${role.name}`
   let isNamesOnly = false
@@ -74,7 +74,7 @@ export async function standInReader(session: Session, role: HubRole, kind: Kind)
     async read(path) {
       if (standIn.allows?.('read', `${mount}/data/${path}`) === false) return 'denied'
       // Ask first, because the audit log would show a denied read as an attempt to get the value.
-      const mayRead = (await unreadablePaths(client, hub, [path], signal)).size === 0
+      const mayRead = !namesOnly && (await unreadablePaths(client, hub, [path], signal)).size === 0
       const read = mayRead ? await readThrough(standIn, mount, signal)(path) : 'hidden'
       if (read !== 'hidden') return read
       const names = await readNames(session, { kind, path })

@@ -28,6 +28,7 @@ import { plenum } from '../../base/findings/command-line.ts'
 import { WHOLE_URL } from '../../base/text/whole-url.ts'
 import { envVarIdChooser, externalLine } from '../../hub/env-var-entry.ts'
 import { restartNotes } from '../../core/entries/restart-notes.ts'
+import { isReservedName } from '../../base/text/reserved-variables.ts'
 
 export interface NewEnvVar extends Pick<WrittenEnvVar, 'as' | 'to' | 'setting'> {
   /** The name under which its compose services get it. */
@@ -102,6 +103,8 @@ export function requireUsableName(open: OpenHub, name: string): void {
   // The name is not repeated, because `NAME=value` would print the value.
   if (!ENV_NAME.test(name))
     throw usageError('invalid name for an environment variable', 'use letters, digits and underscores')
+  if (isReservedName(name) && open.visitor !== undefined)
+    throw usageError(`${name} is reserved, because it affects how programs run`, 'choose another name')
   const { entries, airflow } = open.hub
   const secret = airflow.options.get(name.toLowerCase().replace(/^airflow__(\w+?)__/, '$1.'))
   const same = entries.find(({ kind, id }) =>

@@ -2,7 +2,7 @@
 import { entryFoldersOf } from '../../core/apply/index.ts'
 import { type Entry } from '../../core/entries/entry.ts'
 import { findWhole } from '../../core/entries/env-vars.ts'
-import { entryMissingError, type EntryOptions, inSession } from '../../core/entries/find.ts'
+import { entryMissingError, type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
 import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
 import type { EntrySummary } from '../../core/entries/summary.ts'
 import {
@@ -22,6 +22,7 @@ import { foldersOfProject, type Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { envNameOf } from '../../hub/env-var-entry.ts'
+import { readIndexes, recallMetadata } from '../../core/entry-index/index.ts'
 
 const DEFAULT_CHANGES = 20
 
@@ -63,6 +64,8 @@ export interface HistoryFilter {
   readonly since?: number | undefined
   /** The maximum number of changes to return. Defaults to 20. */
   readonly limit?: number | undefined
+  /** Lets the published indexes stand in for many requests. Changes made outside Plenum may then be missing. */
+  readonly usesIndexes?: boolean | undefined
 }
 
 interface StoredChange {
@@ -76,19 +79,25 @@ interface StoredChange {
 export function entryHistory(hub: OpenHub, name: string, options: EntryOptions): Promise<EntryVersion[]> {
   return inSession(hub, options, 'look', async (session) => {
     const entry = await findWhole(session, name, 'history')
-    const { stored } = entry
-    if (stored === undefined) throw entryMissingError(session, entry)
-    const traces = changesOf(entry).map(({ trace }) => trace)
-    const writerOf = await readWriters(session, traces)
-    return stored.versions.toReversed().map((one, index) => {
-      const deletion = deletionOf(stored, one)
-      return {
-        version: one.version,
-        ...authorshipOf(stored, one, writerOf),
-        state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
-        ...(deletion && { deletion: toVersionChange(deletion, writerOf) }),
-      }
-    })
+    if (entry.stored === undefined) throw entryMissingError(session, entry)
+    return versionsOf(session, entry)
+  })
+}
+
+/** @throws {VaultError} */
+export async function versionsOf(session: Session, entry: Entry): Promise<EntryVersion[]> {
+  const { stored } = entry
+  if (stored === undefined) return []
+  const traces = changesOf(entry).map(({ trace }) => trace)
+  const writerOf = await readWriters(session, traces)
+  return stored.versions.toReversed().map((one, index) => {
+    const deletion = deletionOf(stored, one)
+    return {
+      version: one.version,
+      ...authorshipOf(stored, one, writerOf),
+      state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
+      ...(deletion && { deletion: toVersionChange(deletion, writerOf) }),
+    }
   })
 }
 
@@ -97,7 +106,8 @@ export async function hubHistory(hub: OpenHub, options: EntryOptions & HistoryFi
   const { project, since = 0, limit = DEFAULT_CHANGES } = options
   if (project !== undefined) requireProject(hub.hub, project)
   return inSession(hub, options, 'look', async (session) => {
-    const survey = await surveyEntries(session)
+    const recall = async () => recallMetadata(session, await readIndexes(session))
+    const survey = await surveyEntries(session, options.usesIndexes ? { recall } : {})
     const all = survey.entries
       .filter((entry) => project === undefined || entry.project === project)
       .flatMap((entry) => changesOf(entry).map((change) => ({ entry, ...change })))

@@ -1,2 +1,12 @@
 /** The parts of `entries` that other features use. */
-export { followUi } from './follow-ui.ts'
+export { type Browsed, type BrowsedEntry, browseEntries } from './browse.ts'
+export { type AddedEntry, declareAdded } from './declare-added.ts'
+export { requireUsableName } from './env-var.ts'
+export { type EntryVersion, type HubChange, hubHistory } from './history.ts'
+export { type InspectedEntry, inspectEntry } from './inspect.ts'
+export { removeEntry } from './remove.ts'
+export { restoreEntry } from './restore.ts'
+export { type EnteredEntry, type EnteredField, saveFields } from './save-fields.ts'
+export { revealData, revealField, showEntry } from './show.ts'
+export { type ExplainedLookUp, explainLookUp, outageEffect } from './why.ts'
+export { type Headline, headlineOf, otherChecks } from './why-report.ts'

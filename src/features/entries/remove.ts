@@ -31,7 +31,7 @@ import {
   requireChangeable,
 } from '../../core/entries/review.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
-import { needsDeclaration } from '../../core/entries/summary.ts'
+import { needsDeclaration, undeclaredWarning } from '../../core/entries/summary.ts'
 import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { removePointer } from './env-var.ts'
@@ -45,6 +45,8 @@ import { commandLine, plenum } from '../../base/findings/command-line.ts'
 import { isEnvVarEntry, isPointer } from '../../hub/env-var-entry.ts'
 import { served } from './serve-added.ts'
 import { valueAt } from '../../hub/value.ts'
+import { editsFiles } from '../../core/runtime/visitor.ts'
+import { withMarkedCopies } from '../../core/entries/stored-copies.ts'
 
 export interface RemoveOptions extends ChangeOptions {
   /** Hands a variable back to Airflow's database, in this environment only. */
@@ -72,9 +74,14 @@ export async function removeNamed(
   )
 }
 
-export async function removeIn(session: Session, entry: Entry, options: RemoveOptions): Promise<EntryChanged> {
+async function removeIn(session: Session, found: Entry, options: RemoveOptions): Promise<EntryChanged> {
+  const entry = await withMarkedCopies(session, found)
   const { declared, stored } = entry
-  if (declared === undefined && !isLive(stored)) throw entryMissingError(session, entry)
+  const staysDeclared = declared !== undefined && !editsFiles(session)
+  if ((declared === undefined || staysDeclared) && !isLive(stored)) throw entryMissingError(session, entry)
+  const inCheckout = `run ${plenum(`remove ${nameOf(session, entry)}`)} in the hub's repository`
+  if (staysDeclared && !declared.external)
+    throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} is set in plenum.yaml`, { hint: inCheckout })
   await requireChangeable(session, entry)
   if (declared?.rotate !== undefined)
     await (await import('../../core/rotation/journal.ts')).Journal.requireFinished(session, entry)
@@ -89,7 +96,7 @@ export async function removeIn(session: Session, entry: Entry, options: RemoveOp
   const edits = new FileEdits(session)
   const handBack = options.toDatabase === true ? await prepareHandBack(session, entry) : undefined
   const isExcluded = handBack !== undefined && declared !== undefined && excludeHere(session, edits, declared)
-  const written = declared === undefined || isExcluded ? [] : writtenPlaces(session, edits, declared)
+  const written = declared === undefined || isExcluded || staysDeclared ? [] : writtenPlaces(session, edits, declared)
   const places = written.map((place) => ({ ...place, before: edits.text(place.file) }))
   for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
   const branch = written[0] && (await isPrivateStore(session)) ? otherBranchWith(session, written[0]) : undefined
@@ -106,6 +113,7 @@ export async function removeIn(session: Session, entry: Entry, options: RemoveOp
       fields: [],
       notes: [
         ...keptCopyNotes(session.hub, entry),
+        ...(staysDeclared ? [`the entry stays declared, and counts as missing until you ${inCheckout}`] : []),
         ...(stored === undefined
           ? [
               `this entry is not stored in Vault, so there will be no value to restore; its declaration will be backed up in ${shown(savedDeclarationPath(session, entry, places[0]))}`,
@@ -155,11 +163,11 @@ function excludeHere(session: Session, edits: FileEdits, declared: DeclaredEntry
 }
 
 /** Undeletes the entry's newest version. The token does not need permission to read that version. */
-export function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
+export async function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
   const edits = new FileEdits(session)
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
-  const declared = declarationIn(edits.result(), found)
-  const entry = { ...found, copies: declared?.copies ?? found.copies }
+  const declared = found.declared ?? declarationIn(edits.result(), found)
+  const entry = await withMarkedCopies(session, { ...found, copies: declared?.copies ?? found.copies })
   return propose(
     session,
     {
@@ -185,6 +193,7 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
  */
 function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[] {
   const { hub } = session
+  if (!editsFiles(session)) return [undeclaredWarning(hub, entry, nameOf(session, entry))?.join(': ') ?? []].flat()
   requireNotExcluded(session, entry)
   const project =
     entry.project ??
@@ -246,7 +255,7 @@ function renamedKeys(text: string, keys: readonly string[], entry: Entry): strin
 }
 
 function deleteSavedDeclaration(open: OpenHub, declared: DeclaredEntry | undefined): void {
-  if (declared === undefined) return
+  if (declared === undefined || !editsFiles(open)) return
   for (const place of [undefined, ...possiblePlaces(open, declared, declared.override?.isOnlyHere === true)])
     rmSync(savedDeclarationPath(open, declared, place), { force: true })
 }

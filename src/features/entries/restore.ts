@@ -50,6 +50,9 @@ export function restoreEntry(
     const saved = await restoreVersion(session, entry, version, options)
     const restored = isEnvVarEntry(entry) && entry.declared === undefined ? await served(session, saved) : saved
     if (entry.declared?.rotate === undefined) return restored
+    // A visitor must not make this machine connect to a host, or run a rule's command.
+    const check = `the restored login was not tested: run ${plenum(`rotate ${nameOf(session, entry)} --check`)}`
+    if (session.visitor !== undefined) return { ...restored, notes: [...restored.notes, check] }
     return afterSaving(restored, () => withTestedLogin(session, entry, restored))
   })
 }

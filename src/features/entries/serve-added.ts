@@ -17,21 +17,32 @@ import { outdateApplied } from '../../core/runtime/last-applied.ts'
 import { reopenHub } from '../../core/runtime/open-hub.ts'
 import { keepOnDemand } from '../../core/runtime/embedded/on-demand.ts'
 import { withdrawVariables, writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
-import { accessOf, HubReferenceError } from '../../hub/index.ts'
+import { accessOf, HubReferenceError, namePrefix } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { roleFiles } from '../../core/runtime/role-files.ts'
 import { hasServiceSettings } from '../../core/credentials/service-settings.ts'
 import { KINDS } from '../../core/entries/entry.ts'
 import { silent, warn } from '../../core/runtime/observer.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { capabilitiesOn } from '../../core/apply/index.ts'
+import { editsFiles } from '../../core/runtime/visitor.ts'
 
 /**
  * Applies the roles and policies, but no entry. Writes the credential files, unless that would let a clone's Airflow
  * start without its other values. `session` has the hub from before the entry was added.
  */
 export async function served(session: Session, changed: EntryChanged): Promise<EntryChanged> {
-  if (changed.status !== 'saved' || !isOwnStore(session)) return changed
+  if (changed.status !== 'saved' || !(await mayServe(session))) return changed
   return { ...changed, unfinished: [...changed.unfinished, ...(await serveAdded(session))] }
+}
+
+/** Whether the session may change a local Vault's policies and this checkout's credential files. */
+export async function mayServe(session: Session): Promise<boolean> {
+  const { hub, endpoint, client, signal, visitor } = session
+  if (visitor === undefined) return isOwnStore(session)
+  if (!editsFiles(session) || endpoint.kind === 'remote') return false
+  const path = `sys/policies/acl/${namePrefix(hub)}airflow`
+  return (await capabilitiesOn(client, [path], signal))(path, 'update') === true
 }
 
 /** Returns what could not be done. */

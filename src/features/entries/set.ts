@@ -81,31 +81,46 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
       if (replaced.length === 0) throw noField(entry, field, known)
       return changeFields(session, { entry, content, changes: replacing(replaced, new Map()) }, options)
     }
-    const above = known.filter((one) => field.startsWith(`${one}.`))
-    const blocking = above.find((one) => fields.has(one) && !isJsonObject(fields.get(one)?.reveal()))
-    if (blocking !== undefined)
-      throw badValue(
-        `cannot set a nested key: ${visible(blocking)} is stored as a single value, which would be overwritten`,
-        'set the whole field instead',
-      )
+    requireNoValueAbove(fields, field)
     const isSecret =
       entry.declared?.fields.get(field)?.kind !== 'literal' &&
       (entry.kind !== 'connection' || field.includes('.') || isSecretField(type, [field]))
     const question = variable === undefined ? `${visible(field)} of ${titleOf(entry)}` : `value of ${variable.name}`
     const text = typeof value === 'function' ? await value(question, isSecret) : value
-    let changes: Changes = new Map([[field, text]])
-    if (entry.kind === 'connection' && field === URI_FIELD)
-      changes = replacing(
-        known.filter((one) => one !== 'description'),
-        fieldsOfUri(entry.id, text),
-      )
-    else if (entry.kind === 'connection' && splitFieldPath(field)[0] === 'extra')
-      changes = replacing(
-        [...above, ...replaced],
-        extraFields(field, isJson || takesJson(entry, type, field, fields) ? asJson(field, text) : text),
-      )
+    const changes = changesOfField(entry, fields, field, { text, isJson: isJson || undefined })
     return changeFields(session, { entry, content, changes, variable }, options)
   })
+}
+
+/** Returns the changes that give one field the entered text. @throws {CommandError} */
+export function changesOfField(
+  entry: Entry,
+  fields: Values,
+  field: string,
+  { text, isJson }: Pick<FieldValue, 'isJson'> & { readonly text: Sensitive<string> },
+): Changes {
+  const known = [...fields.keys(), ...(entry.declared?.fields.keys() ?? [])]
+  requireNoValueAbove(fields, field)
+  if (entry.kind === 'connection' && field === URI_FIELD)
+    return replacing(
+      known.filter((one) => one !== 'description'),
+      fieldsOfUri(entry.id, text),
+    )
+  if (entry.kind !== 'connection' || splitFieldPath(field)[0] !== 'extra') return new Map([[field, text]])
+  const parses = field === 'extra' || (isJson ?? takesJson(entry, typeOf(entry, fields), field, fields))
+  return replacing(
+    known.filter((one) => field.startsWith(`${one}.`) || `${one}.`.startsWith(`${field}.`)),
+    extraFields(field, parses ? asJson(field, text) : text),
+  )
+}
+
+function requireNoValueAbove(fields: Values, field: string): void {
+  const [above] = [...fields].find(([name, value]) => field.startsWith(`${name}.`) && !isJsonObject(value.reveal())) ?? []
+  if (above !== undefined)
+    throw badValue(
+      `cannot set a nested key: ${visible(above)} is stored as a single value, which would be overwritten`,
+      'set the whole field instead',
+    )
 }
 
 /** @throws {CommandError} */
@@ -141,7 +156,7 @@ function resolveFieldPath(entry: Entry, type: string, given: string | undefined,
 }
 
 function takesJson({ declared }: Entry, type: string, field: string, fields: Values): boolean {
-  if (field === 'extra' || [...fields.keys()].some((one) => one.startsWith(`${field}.`))) return true
+  if ([...fields.keys()].some((one) => one.startsWith(`${field}.`))) return true
   const source = declared?.fields.get(field)
   if (source !== undefined) return source.kind === 'literal' && typeof source.value !== 'string'
   const old = fields.get(field) ?? UNREAD

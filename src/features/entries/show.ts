@@ -16,6 +16,7 @@ import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import type { SecretData } from '../../vault/index.ts'
 
 export interface ShownEntry extends EntrySummary {
   /** The entry's fields, or only that of the environment variable that was named. `value` is null if it is masked. */
@@ -99,6 +100,15 @@ export function revealField(
     // `value` is what `--reveal` means without a field.
     if (value === undefined) throw noField(entry, field === 'value' ? '' : field, known)
     return textOf(value)
+  })
+}
+
+/** Returns the entry as Vault stores it. @throws {CommandError | VaultError} */
+export function revealData(hub: OpenHub, name: string, options: EntryOptions): Promise<SecretData> {
+  return inSession(hub, options, 'change', async (session) => {
+    const { entry, content } = await readNamed(session, name)
+    if (content.data === undefined) throw await denied(session, entry, 'read')
+    return content.data
   })
 }
 

@@ -34,7 +34,7 @@ import {
   roleOf,
 } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
-import { roleReaderFor } from './as-airflow.ts'
+import { roleReaderFor, standInReader } from './as-airflow.ts'
 import { fails, type LookupRequest, type LookupStep, storedKind, traceLookup, type Verdict } from './why-trace.ts'
 import { explainUnlisted } from './why-unlisted.ts'
 import { hasValue, sourcesOf, verdictHere, verdictOf, type WorkloadSource } from './why-verdict.ts'
@@ -47,6 +47,8 @@ export interface ExplainedLookUp extends Verdict {
   readonly id: string
   /** The error that a task gets if Airflow also fails to find the id in its environment variables and database. */
   readonly message: string | null
+  /** The entry that has the id, or else the one with the most similar id. */
+  readonly entry?: (Pick<Entry, 'kind' | 'id' | 'project'> & { readonly isSimilar: boolean }) | undefined
   /** The lookup from this machine. */
   readonly steps: readonly LookupStep[]
   /** Empty if Airflow was not asked. */
@@ -59,9 +61,11 @@ export interface LookupOptions extends EntryOptions, AirflowOptions {
   readonly project?: string | undefined
   /** Makes `ok` false if a check could not run. */
   readonly strict?: boolean | undefined
+  /** Checks only the role's policy and the entry's field names, so that no value is read. Default false. */
+  readonly namesOnly?: boolean | undefined
 }
 
-interface Evidence extends Pick<ExplainedLookUp, 'kind' | 'steps' | 'workloads' | 'checks'> {
+interface Evidence extends Pick<ExplainedLookUp, 'kind' | 'entry' | 'steps' | 'workloads' | 'checks'> {
   readonly here: Verdict
   /** Whether Plenum's backend would raise its own error instead of Airflow's. */
   readonly isFatal: boolean
@@ -97,9 +101,12 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
       `run ${plenum('verify')} to check that the project can read its service secrets`,
     )
   await checkServing(hub, options)
-  const evidence = await inSession(hub, options, 'look', async (session) =>
-    examine(session, await requestOf(session, name, options.project), options),
-  ).catch((error: unknown) =>
+  const evidence = await inSession(hub, options, 'look', async (session): Promise<Evidence> => {
+    const asked = await requestOf(session, name, options.project)
+    const one = asked.entry ?? asked.near
+    const entry = one && { kind: one.kind, id: one.id, project: one.project, isSimilar: asked.entry === undefined }
+    return { ...(await examine(session, asked, options)), entry }
+  }).catch((error: unknown) =>
     evidenceOfError(hub, error, declared ?? (envVarsNamed(hub.hub, name).length > 0 ? 'env' : 'connection')),
   )
   const { kind, here, steps, workloads } = evidence
@@ -119,6 +126,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
     ok: verdict.reason === null && lookupsPass(checks, options.strict),
     kind,
     id: found,
+    entry: evidence.entry,
     ...verdict,
     message:
       kind !== 'env' && verdict.outcome === 'not-found' && !workloads.some(hasValue) && !evidence.isFatal
@@ -191,14 +199,13 @@ async function examine(session: Session, asked: LookupRequest, options: LookupOp
     own: SHOWN_BY_LOOKUPS,
     entry: scope.entry,
     roles: [role],
-    readsValues: true,
+    readsValues: options.namesOnly !== true,
   })
   // A borrowed secret ID would hide from the next check that the role has none.
   const mayBorrow = !earlier.some(({ code, state }) => code === 'role-secret-id' && state === 'problem')
-  const reader = await roleReaderFor(session, role, storedKind(asked), {
-    mayBorrow,
-    isInDoubt: doubtsSecretId(session, role, earlier),
-  })
+  const reader = await (options.namesOnly
+    ? standInReader(session, role, storedKind(asked), true)
+    : roleReaderFor(session, role, storedKind(asked), { mayBorrow, isInDoubt: doubtsSecretId(session, role, earlier) }))
   const trace = await traceLookup(session, reader, asked)
   const { lookup, steps } = trace
   if (kind === 'env' && (lookup === undefined || role.purpose.kind === 'project'))
@@ -233,10 +240,14 @@ async function examine(session: Session, asked: LookupRequest, options: LookupOp
   }
 }
 
+export function outageEffect({ airflow }: Hub): string {
+  return wantsPlenumBackend(airflow) ? 'the task fails' : 'the lookup fails or gets an old value'
+}
+
 function evidenceOfError(hub: OpenHub, error: unknown, kind: LookupRequest['kind']): Evidence {
   if (!(error instanceof VaultError) || error.code === 'vault-denied' || error.code === 'vault-bad-request') throw error
   const failed = fails(
-    "Plenum's request to Vault failed. If the same happens to Airflow, the lookup fails or gets an old value",
+    `Plenum's request to Vault failed. If the same happens to Airflow, ${outageEffect(hub.hub)}`,
     describeFailure(error).problems[0]?.hint,
   )
   return {

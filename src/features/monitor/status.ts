@@ -28,6 +28,9 @@ import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { type Brief, briefOf } from './model/brief.ts'
 import { commandLine, plenum } from '../../base/findings/command-line.ts'
+import { hasCheckout } from '../../core/runtime/visitor.ts'
+import { ifDenied } from '../../core/health/denied.ts'
+import { readPublishedSections } from '../../core/health/maintenance.ts'
 
 /** Why the remaining checks are skipped after each step that can fail. */
 const AFTER_FAILURE = {
@@ -37,6 +40,9 @@ const AFTER_FAILURE = {
 } as const
 
 const IN_SESSION = SECTIONS.slice(SECTIONS.indexOf('entries')).flatMap((name) => CHECKS_OF[name])
+
+/** After this time, a published problem may long be fixed, and only warns. */
+const MAX_PUBLISHED_AGE_MS = 86_400_000
 
 interface StatusOptions extends Pick<OperationOptions, 'signal'>, Pick<CheckOptions, 'findUnwiredServices'> {
   /** Checks drift without reading entry values, so that no secret reads appear in the audit log. Default false. */
@@ -81,8 +87,8 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
     const isDown = isStopped ? isService && nodes.findings.some(({ hint }) => hint !== null) : !server.isServing
     if (isDown) return reportOf(hub, done, AFTER_FAILURE.server)
     // Choose the section that will show a connection error: `login` if Plenum has to log in, and `server` otherwise.
-    // The CLI reads a stopped embedded server without logging in. The web UI, which sets `onlyToken`, always logs in.
-    const hasLogin = !isStopped || hub.onlyToken !== undefined
+    // The CLI reads a stopped embedded server without logging in. A visitor always logs in.
+    const hasLogin = !isStopped || hub.visitor !== undefined
     if (hasLogin) step = 'login'
     await withVault({
       hub,
@@ -104,12 +110,12 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
         else if (isTeammate) await requireCurrentCheckout(session)
         const checks = notSetUp === undefined ? [...IN_SESSION] : []
         if (server.nodeCount > 1 && nodes.findings.length === 0) checks.push('members')
-        const newer = notSetUp === undefined && !isTeammate ? await findNewerHub(session) : undefined
+        const newer = notSetUp === undefined && !isTeammate && hasCheckout(hub) ? await findNewerHub(session) : undefined
         const selection = {
           checks,
           isStopped,
           isTeammate,
-          comparesValues: !skipsValues && newer === undefined,
+          comparesValues: !skipsValues && hasCheckout(hub) && newer === undefined,
           isCheckoutBehind: newer !== undefined,
           findDagIds,
           findUnwiredServices,
@@ -117,6 +123,7 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
         }
         for (const [name, outcome] of await measure({ ...session, hub: newer ?? hub.hub }, selection))
           done.set(name, outcome)
+        if (isTeammate && notSetUp === undefined) await addPublished(session, done)
       },
     })
   } catch (error) {
@@ -124,6 +131,25 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
     done.set(step, { findings: problemsOf(error) })
   }
   return reportOf(hub, done, AFTER_FAILURE[step])
+}
+
+/**
+ * Adds what the last apply or the maintenance service published about the sections that a teammate cannot check. An
+ * earlier pass says nothing about now, so such a section stays "not checked".
+ */
+async function addPublished(session: Session, done: Map<CheckName, Outcome>): Promise<void> {
+  const now = Date.now()
+  for (const { name, state, findings, at } of (await readPublishedSections(session).catch(ifDenied)) ?? []) {
+    const own = done.get(name)
+    if (own?.findings.some(({ deniedPart }) => deniedPart !== undefined) !== true) continue
+    const checkedAt = new Date(Math.min(at, now)).toISOString()
+    const report = now - at < MAX_PUBLISHED_AGE_MS ? problem : note
+    const problems = findings
+      .filter((one) => one.state === 'problem')
+      .map(({ message, hint }) => ({ ...report(message, hint ?? undefined), checkedAt }))
+    const passed = state === 'ok' ? [{ ...note('no problem at the last published check'), checkedAt }] : []
+    done.set(name, { ...own, findings: [...problems, ...own.findings, ...passed] })
+  }
 }
 
 function hasData(hub: OpenHub): boolean {

@@ -36,6 +36,7 @@ import { deleteUser } from '../../vault/index.ts'
 import { planAdministratorRevocation } from './administrators.ts'
 import { withExposure } from './exposure.ts'
 import { planLinkRemoval } from './links.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 
 export interface PersonOptions extends AccessOptions, PreviewOptions {
   /** How long a link is valid. Default: a day. */
@@ -146,6 +147,10 @@ function requireProjects({ hub }: OpenHub, change: PersonChange): void {
  */
 async function administratorSteps(at: Session, all: readonly Administrator[], name: string): Promise<AccessStep[]> {
   const { client, observer, signal } = at
+  if (at.visitor !== undefined)
+    throw new CommandError('people-needs-administrator', `${name} is a cluster administrator`, {
+      hint: "the web UI cannot read the audit log, which is needed to find this user's tokens and invite links",
+    })
   const adminRevocation = await planAdministratorRevocation(at, all, name)
   const links = await planLinkRemoval(at, { kind: 'person', name })
   for (const gap of [...adminRevocation.gaps, ...links.gaps]) warn(observer, gap)

@@ -33,6 +33,8 @@ export interface CompareEnvironmentsOptions extends SideOptions {
   readonly project?: string | undefined
   /** The entries and environment variables to compare. Defaults to all. */
   readonly names?: readonly string[] | undefined
+  /** Unlike with `names`, the other entries are not read, so a secret that they share is not found. Default: all. */
+  readonly includes?: ((entry: Entry) => boolean) | undefined
 }
 
 /**
@@ -50,7 +52,7 @@ export async function compareEnvironments(
   const columns: Column[] = []
   for (const hub of all) {
     if (project !== undefined) requireProject(hub.hub, project)
-    columns.push(await withSide(hub, { ...options, all, readOnly: true }, (side) => readColumn(side, project, key)))
+    columns.push(await withSide(hub, { ...options, all, readOnly: true }, (side) => readColumn(side, options, key)))
   }
   const { names = [] } = options
   return names.length === 0 ? matrixOf(columns) : narrowed(columns, names)
@@ -85,9 +87,10 @@ function narrowed(columns: readonly Column[], names: readonly string[]): Environ
   }
 }
 
-async function readColumn(side: Side, project: string | undefined, key: FingerprintKey): Promise<Column> {
+async function readColumn(side: Side, { project, includes }: CompareEnvironmentsOptions, key: FingerprintKey): Promise<Column> {
   const { environment, observer, client } = side
   const isWanted = (entry: Entry): boolean =>
+    includes?.(entry) !== false &&
     (project === undefined || entry.project === project) && (entry.declared !== undefined || isLive(entry.stored))
   await requireSeen(side, isWanted)
   const wanted = [...side.entries.values()].filter(isWanted)

@@ -42,6 +42,7 @@ import { requireSplit } from '../../core/apply/unsplit.ts'
 import { isEnvVarEntry, isPointer } from '../../hub/env-var-entry.ts'
 import { isOnlyHere } from './only-there.ts'
 import { entriesWithId } from '../../hub/pages.ts'
+import { hasCheckout } from '../../core/runtime/visitor.ts'
 
 export interface PromoteOptions extends SideOptions {
   /** The entries and environment variables to promote, each as an id or as `variable:id`. Defaults to all entries. */
@@ -127,7 +128,7 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
     to,
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
   )
-  const settings = await planSetUp(to)
+  const settings = to.visitor === undefined ? await planSetUp(to) : { changes: [] }
   const shares = exact || options.shareSecrets === true || isDevelopment(to.environment)
   const planWith = (choices: Pick<PromotionContext, 'shares' | 'answers'>): Promise<PlannedEntry[]> =>
     planEntries(entries, from, to, options, choices)
@@ -174,7 +175,7 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
     if (ids.length === 0) await publishHub(to.hub, { ...to, project })
     const result = await copyAll(work, from.environment, to)
     const paths = new Set(work.flatMap(({ target }) => (isEnvVarEntry(target) ? target.path : [])))
-    if (paths.size > 0)
+    if (paths.size > 0 && hasCheckout(to))
       await publishNames(to.hub, { project: leased, isPending: true, scope: ({ path }) => paths.has(path) }, to)
     if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
     return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }

@@ -1,70 +1,67 @@
-/**
- * Actions that a browser cannot perform. A local `plenum ui` runs them on behalf of the web UI. `local.ts` decides who
- * may request an action and which token the action runs with.
- */
-import * as z from 'zod'
-import { silent } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type LocalActions, MAX_DECLARATIONS } from '../../hub/formats/ui-format.ts'
-import { followUi } from '../entries/index.ts'
-import { findUnwiredServices } from '../adopt/index.ts'
-import { readStatus } from '../monitor/index.ts'
-import { testConnections } from '../test/index.ts'
-import { declaredProjects } from './declared.ts'
-
-type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
-
-/** Validates a request and returns the work to run, or undefined if the request is invalid. */
-type Action<Response> = (request: unknown) => Work<Response> | undefined
-
-function action<Request, Response>(
-  schema: z.ZodType<Request>,
-  work: (request: Request) => Work<Response>,
-): Action<Response> {
-  return (request) => {
-    const { success, data } = schema.safeParse(request)
-    return success ? work(data) : undefined
-  }
+/** The routes of `POST /api/<env>/<route>`. Each runs a command's operation, and shapes its result for a page. */
+import { ACCESS } from '../../base/findings/access.ts'
+import type { AccessRequest, AccessTable } from './routes/access.ts'
+import type { Action } from '../../core/apply/result.ts'
+import { CHANGE, type ChangeRequest } from './routes/change.ts'
+import { CHANGES, LIST, type ListRequest, type RecentChange } from './routes/list.ts'
+import { COMPARE, type CompareRequest } from './routes/environments.ts'
+import type { ChangeResult } from '../../core/apply/index.ts'
+import type { Comparison } from '../../core/switch-over/compare.ts'
+import { ENTRY, type EntryRequest, type EntryView, REVEAL, type RevealRequest, SETTINGS } from './routes/entry.ts'
+import type { EntryName } from '../../core/replaced/secrets.ts'
+import { GRANT, type GrantRequest, type GrantResult, type PeopleScreen } from './routes/people.ts'
+import type { Listing } from '../backup/find.ts'
+import type { Lookup } from '../../sources/read/compose/interpolation.ts'
+import { PASTE, type PasteRequest, type PastedLine } from './routes/paste.ts'
+import { PEOPLE } from '../../base/findings/people.ts'
+import { PROJECTS, type Projects, STATUS, type Status, type StatusRequest, type TestRequest, type TestResult, WHY, type WhyRequest } from './routes/checks.ts'
+import { TEST } from '../../hub/declared-test.ts'
+import type { Warning } from './routes/action.ts'
+interface Route<Request, Result> {
+  readonly request: Request
+  readonly result: Result
 }
 
-const CONNECT_TIMEOUT_MS = 10_000
+/** The web UI imports these types, and nothing else of the server. */
+export interface Routes {
+  readonly projects: Route<object, Projects>
+  readonly list: Route<ListRequest, Listing>
+  readonly changes: Route<object, readonly RecentChange[]>
+  readonly entry: Route<EntryRequest, EntryView>
+  readonly settings: Route<EntryName, Readonly<Record<string, string>>>
+  readonly reveal: Route<RevealRequest, string>
+  readonly paste: Route<PasteRequest, readonly PastedLine[]>
+  readonly change: Route<ChangeRequest, ChangeResult>
+  readonly compare: Route<CompareRequest, Comparison>
+  readonly why: Route<WhyRequest, Lookup>
+  readonly status: Route<StatusRequest, Status>
+  readonly test: Route<TestRequest, TestResult>
+  readonly access: Route<AccessRequest, AccessTable>
+  readonly people: Route<object, PeopleScreen>
+  readonly grant: Route<GrantRequest, GrantResult>
+}
 
-const DECLARATIONS = z.strictObject({
-  change: z.enum(['add', 'remove', 'restore']),
-  entries: z
-    .array(
-      z.strictObject({
-        kind: z.enum(['connection', 'variable', 'secret']),
-        id: z.string(),
-        project: z.string(),
-        isSetting: z.boolean().optional(),
-      }),
-    )
-    .min(1)
-    .max(MAX_DECLARATIONS),
-  isDryRun: z.boolean(),
-})
+export interface ApiReply<Result> {
+  readonly result: Result
+  readonly warnings: readonly Warning[]
+}
 
-const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name]['response']> } = {
-  test: action(z.strictObject({ path: z.string() }), ({ path }) => async (hub, signal) => {
-    // Use only the built-in tests. Airflow's hooks would run Python on this machine, and would log in to Vault as
-    // Airflow rather than as the user.
-    const options = { path, python: false, timeoutMs: CONNECT_TIMEOUT_MS, observer: silent, signal } as const
-    const [result] = (await testConnections(hub, options)).results
-    if (result === undefined) throw new RangeError('expected one result when testing a connection by path')
-    return result
-  }),
-  status: action(
-    z.strictObject({ readsValues: z.boolean() }),
-    ({ readsValues }) =>
-      async (hub, signal) =>
-        (await readStatus(hub, { signal, skipsValues: !readsValues, findUnwiredServices })).sections,
-  ),
-  declared: action(z.strictObject({}), () => declaredProjects),
-  declarations: action(
-    DECLARATIONS,
-    (request) => (hub, signal) => followUi(hub, request, { observer: silent, signal }),
-  ),
+const TABLE: { readonly [Name in keyof Routes]: Action<Routes[Name]['result']> } = {
+  projects: PROJECTS,
+  list: LIST,
+  changes: CHANGES,
+  entry: ENTRY,
+  settings: SETTINGS,
+  reveal: REVEAL,
+  paste: PASTE,
+  change: CHANGE,
+  compare: COMPARE,
+  why: WHY,
+  status: STATUS,
+  test: TEST,
+  access: ACCESS,
+  people: PEOPLE,
+  grant: GRANT,
 }
 
 export const ACTIONS: ReadonlyMap<string, Action<unknown>> = new Map(Object.entries(TABLE))

@@ -31,6 +31,7 @@ import type { UiEnvironment } from '../../hub/formats/ui-format.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { addressAt } from '../../core/runtime/embedded/ports.ts'
 import { proxyOf } from '../../vault/proxy.ts'
+import type { Endpoint } from '../../core/runtime/endpoint-type.ts'
 
 export type Vaults = ReadonlyMap<string, EnvironmentVault>
 
@@ -38,7 +39,7 @@ const RECHECK_MS = 10_000
 
 interface Connection {
   readonly relay: Relay
-  readonly hasCertificate: boolean
+  readonly endpoint: Endpoint
 }
 
 export interface ConnectedVault extends Connection {
@@ -75,8 +76,8 @@ export function vaultsOf(chosen: OpenHub, isLocal: boolean, observer: Observer):
 }
 
 /**
- * Returns the hub with another environment's names and folders. An action that needs the entries reloads the hub for
- * its environment, so that an error in one environment's overrides does not stop the web UI.
+ * Returns the hub with another environment's names and folders. A request gets the entries for its
+ * environment later, so that an error in one environment's overrides does not stop the web UI.
  */
 function hubAt(hub: Hub, target: VaultTarget): Hub {
   const prefix = prefixOf(target)
@@ -123,14 +124,14 @@ export class EnvironmentVault {
   describe(): UiEnvironment {
     const kind = isConfined(this.hub.target) ? 'confined' : this.hub.target.kind
     const { hub, environment } = this.hub
-    const prefixed = { hub: hub.name, userpass: peopleMount(hub), oidcRole: oidcRole(hub), vault: hub.vault }
     return {
       name: environment,
       address: this.#address(),
       id: this.id,
       kind,
       store: this.#storeState(),
-      ...(hub.prefix !== undefined && { prefixed }),
+      userpass: peopleMount(hub),
+      oidcRole: oidcRole(hub),
     }
   }
 
@@ -186,10 +187,7 @@ export class EnvironmentVault {
     if (this.#known?.address === address) return this.#known.connection
     const connection: Promise<Connection> = this.#disconnect()
       .then(() => locateVault(hub, this.#env))
-      .then((found) => ({
-        relay: new Relay(found.connection),
-        hasCertificate: found.connection.clientCert !== undefined,
-      }))
+      .then((found) => ({ relay: new Relay(found.connection), endpoint: found }))
       .catch((error: unknown) => {
         if (this.#known?.connection === connection) this.#known = undefined
         throw error

@@ -1,5 +1,5 @@
 /**
- * Forwards a request from the web UI to Vault, with limits on size and time.
+ * Forwards the web UI's requests for signing in and out to Vault, with limits on size and time.
  *
  * Invariant: the proxy never adds permissions to a request. It adds no token, and does not allow logins with this
  * machine's client certificate.
@@ -11,28 +11,17 @@ import type { EnvironmentVault } from './environment-vault.ts'
 import { refusal, type Reply } from './reply.ts'
 import { mayBeCertificateLogin, type ToVault } from './route.ts'
 
-/**
- * The size limit of a request body. It exceeds the 1 MiB that Vault's Raft storage allows per entry, to leave room for
- * JSON escaping.
- */
-const MAX_BODY_BYTES = 4 * 1024 * 1024
-
-/**
- * Maps error codes to HTTP statuses. An oversized response from Vault gets its own status, so that the web UI does not
- * mistake one team's large data for a Vault outage.
- */
-const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
+const MAX_BODY_BYTES = 256 * 1024
 
 interface ForwardOptions {
   readonly vault: EnvironmentVault
-  readonly kvMount: string
   readonly timeoutMs: number
 }
 
 export async function forwardToVault(
   { method, path, query, headers }: ToVault,
   response: ServerResponse,
-  { vault, kvMount, timeoutMs }: ForwardOptions,
+  { vault, timeoutMs }: ForwardOptions,
 ): Promise<Reply> {
   const bytes = await readBody(response.req, MAX_BODY_BYTES)
   if (!Buffer.isBuffer(bytes)) return bytes
@@ -41,22 +30,22 @@ export async function forwardToVault(
   const timer = setTimeout(() => ending.abort(), timeoutMs)
   response.once('close', () => ending.abort())
   try {
-    return await vault.use(async ({ relay, hasCertificate }) => {
-      if (hasCertificate && mayBeCertificateLogin(path, kvMount))
+    return await vault.use(async ({ relay, endpoint }) => {
+      if (endpoint.connection.clientCert !== undefined && mayBeCertificateLogin(path))
         return refusal(
           403,
           "this login request is blocked, because Vault could authenticate it with the web UI server's client certificate",
         )
       const body = bytes.length === 0 ? undefined : bytes.toString()
       const request = { method, path, query, headers, body, signal: ending.signal }
-      const { status, text, retryAfter, index } = await relay.pass(request)
-      return { status, body: text, headers: { 'retry-after': retryAfter, 'x-vault-index': index } }
+      const { status, text, retryAfter } = await relay.pass(request)
+      return { status, body: text, headers: { 'retry-after': retryAfter } }
     })
   } catch (error) {
     const [problem] = describeFailure(error).problems
     if (problem === undefined || problem.code === 'internal') throw error
     const advice = ['embedded-not-running', 'service-not-running'].includes(problem.code) ? `: ${problem.hint}` : ''
-    return refusal(STATUSES[problem.code] ?? 502, `${problem.message}${advice}`)
+    return refusal(problem.code === 'vault-timeout' ? 504 : 502, `${problem.message}${advice}`)
   } finally {
     clearTimeout(timer)
   }

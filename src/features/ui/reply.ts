@@ -22,8 +22,8 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
  * Builds an error reply in Vault's error format, so that the web UI can parse Plenum's errors and Vault's errors in the
  * same way.
  */
-export function refusal(status: number, why: string): Reply {
-  return { status, body: JSON.stringify({ errors: [why] }) }
+export function refusal(status: number, why: string, ...hints: string[]): Reply {
+  return { status, body: JSON.stringify({ errors: [why, ...hints] }) }
 }
 
 export function send(response: ServerResponse, { status, body, headers }: Reply, isHttps: boolean): void {

@@ -13,11 +13,11 @@ export type Route =
   | { readonly kind: 'challenge' | 'signed-out'; readonly text: string }
   | { readonly kind: 'sso-form'; readonly path: string }
   | ToVault
-  | ToLocal
+  | ToApi
   | Refusal
 
-export interface ToLocal {
-  readonly kind: 'local'
+export interface ToApi {
+  readonly kind: 'api'
   readonly environment: string
   readonly action: string
 }
@@ -36,12 +36,19 @@ interface Refusal {
 
 type Head = Pick<IncomingMessage, 'method' | 'url' | 'headers'>
 
-const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const
+const METHODS = ['GET', 'POST', 'PUT'] as const
+
+/** The paths of Vault's API that need no token. None is sent, so a path that only looks like one of them gets nowhere. */
+const SIGN_IN = /^(?:sys\/internal\/ui\/mounts|auth\/.+\/(?:login(?:\/[^/]+)?|oidc\/(?:auth_url|callback)))$/
+/** The paths that concern only the token's own session, or its user's password. */
+const OWN_SESSION =
+  /^(?:auth\/token\/(?:lookup|renew|revoke)-self|sys\/wrapping\/unwrap|auth\/[\w.-]+\/users\/[\w.-]+\/password)$/
+
 /**
  * The only headers that are forwarded to Vault. The browser's cookies, proxy credentials, forwarded addresses and
  * namespace must not reach Vault.
  */
-const FORWARDED_HEADERS = ['x-vault-token', 'x-vault-wrap-ttl', 'x-vault-index', 'content-type']
+const FORWARDED_HEADERS = ['x-vault-token', 'content-type']
 
 export function routeOf({ method, url = '', headers }: Head, origins: readonly string[]): Route {
   // A probe sends the pod's address as the host. The response says nothing about the hub.
@@ -58,10 +65,10 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
   if (!/^\/[!"$-~]*$/.test(url) || !staysInside(whole)) return refused(400, 'invalid path')
 
   const isForeign = site === 'cross-site' || site === 'same-site'
-  const [, local, action] = /^\/local\/([^/]+)\/([^/]+)$/.exec(whole) ?? []
-  if (local !== undefined && action !== undefined) {
+  const [, ofApi, action] = /^\/api\/([^/]+)\/([^/]+)$/.exec(whole) ?? []
+  if (ofApi !== undefined && action !== undefined) {
     if (isForeign) return FOREIGN
-    return method === 'POST' ? { kind: 'local', environment: local, action } : WRONG_METHOD
+    return method === 'POST' ? { kind: 'api', environment: ofApi, action } : WRONG_METHOD
   }
   const [, kind, text] = /^\/ui\/(challenge|signed-out)\/([\da-f-]{36,64})$/.exec(whole) ?? []
   if (method === 'POST' && text !== undefined)
@@ -71,7 +78,9 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
   if (isForeign) return FOREIGN
   const known = METHODS.find((one) => one === method)
   if (known === undefined) return WRONG_METHOD
-  const passed = FORWARDED_HEADERS.flatMap((name) => (typeof headers[name] === 'string' ? [[name, headers[name]]] : []))
+  const hasToken = OWN_SESSION.test(path)
+  if (!hasToken && !SIGN_IN.test(path)) return refused(404, "the web UI forwards only sign-ins to Vault's API")
+  const passed = FORWARDED_HEADERS.filter((name) => hasToken || name !== 'x-vault-token').flatMap((name) => (typeof headers[name] === 'string' ? [[name, headers[name]]] : []))
   const query = url.slice(whole.length)
   return { kind: 'vault', environment, method: known, path, query, headers: Object.fromEntries(passed) }
 }
@@ -79,11 +88,11 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
 /**
  * Returns whether this path could be a login to Vault's `cert` auth method. Such a login would use the proxy's client
  * certificate instead of the user's credentials. The method can be mounted anywhere, so any path that ends in `/login`
- * is suspect. The exceptions are `auth/approle/login` and paths in the KV mount.
+ * is suspect. The exception is `auth/approle/login`.
  */
-export function mayBeCertificateLogin(path: string, kvMount: string): boolean {
+export function mayBeCertificateLogin(path: string): boolean {
   const plain = decodeURIComponent(path)
-  return /\/login\/?$/i.test(plain) && plain !== 'auth/approle/login' && !plain.startsWith(`${kvMount}/`)
+  return /\/login\/?$/i.test(plain) && plain !== 'auth/approle/login'
 }
 
 function pageRoute(path: string): Route {

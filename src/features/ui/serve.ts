@@ -4,13 +4,14 @@
  *
  *   /ui/…               the web UI's files, and hub.json
  *   /healthz            200 while this process runs, even if Vault is unavailable
- *   /v1/…               the Vault of the selected environment
- *   /env/<name>/v1/…    the Vault of each environment
+ *   /api/<name>/…       the commands' operations in each environment
+ *   /env/<name>/v1/…    the part of each environment's Vault that signs in and out
+ *   /v1/…               the same for the selected environment
  *
- * The server has no sessions and no log: Vault authorizes and audits each request under the user's own token.
+ * The server has no sessions: Vault authorizes and audits each request under the user's own token.
  */
 import type { ServerResponse } from 'node:http'
-import { locationUnder, oidcRole, peopleMount, type UiHub } from '../../hub/index.ts'
+import { type UiHub, declaredName } from '../../hub/index.ts'
 import { VAULT_ID_HEADER } from '../../hub/formats/ui-format.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
@@ -20,7 +21,6 @@ import { loadStaticFiles } from './files.ts'
 import { type HandOver, handOver, type PendingSignIn } from './sign-in-link.ts'
 import { type Announcement, announce, SIGNATURE_HEADER } from './instances.ts'
 import { listenAt, listenNear } from './listen.ts'
-import { type LocalRoutes, localRoutes } from './local.ts'
 import { forwardToVault } from './proxy.ts'
 import { originsOf, uiAddressOf, type UiAddressOptions } from '../../core/runtime/ui-address.ts'
 import { noteSignedOut, readSignedOut } from './records.ts'
@@ -29,11 +29,12 @@ import { refusal, type Reply, send } from './reply.ts'
 import { routeOf } from './route.ts'
 import { redirectSsoForm } from './sso-form.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { type Api, apiOf } from './api.ts'
 
 export interface ServeUiOptions extends UiAddressOptions {
   /** The folder with the web UI's files. Default: the files in this package. */
   readonly folder?: string | undefined
-  /** How long to wait for a response from Vault, in milliseconds. Default 60,000. */
+  /** How long a request that changes nothing may take, in milliseconds. Default 100,000. */
   readonly timeoutMs?: number | undefined
   readonly observer: Observer
   /** Cancels a pending startup or a pending request for a sign-in link. To stop a running server, call `close`. */
@@ -71,11 +72,9 @@ interface Site {
   readonly vaults: Vaults
   readonly handOvers: PendingSignIn[]
   readonly timeoutMs: number
-  /**
-   * Handles the actions that run on this machine, such as connection tests. Undefined if the web UI is served to other
-   * users.
-   */
-  readonly local: LocalRoutes | undefined
+  readonly api: Api
+  /** False if the web UI is served to other users. */
+  readonly isLocal: boolean
   announcement?: Announcement
   isPublishing?: boolean
 }
@@ -86,7 +85,7 @@ interface Site {
  * run. If `url` is set, that server must also be running now.
  */
 export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
-  const { observer, signal, timeoutMs = 60_000 } = options
+  const { observer, signal, timeoutMs = 100_000 } = options
   const listen = (options.port ?? options.url) === undefined ? listenNear : listenAt
   const place = uiAddressOf(options)
   const isPublic = place.publicOrigin !== undefined
@@ -102,8 +101,8 @@ export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<Se
   })
   const origins = originsOf(place, port)
   const [origin] = origins
-  const local = isPublic ? undefined : localRoutes(vaults, timeoutMs)
-  const site: Site = { hub, origins, page, vaults, handOvers: [], timeoutMs, local }
+  const api = apiOf(vaults, { isLocal: !isPublic, origin, timeoutMs })
+  const site: Site = { hub, origins, page, vaults, handOvers: [], timeoutMs, api, isLocal: !isPublic }
   const report = (what: string, error: unknown): void => {
     for (const { code, message, hint } of describeFailure(error).problems)
       warn(observer, `${what}: ${message}`, hint, code)
@@ -114,7 +113,8 @@ export async function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<Se
       .then((reply) => send(response, reply, isPublic))
       .catch((error: unknown) => {
         report('could not respond to a request', error)
-        response.destroy()
+        if (response.headersSent) response.destroy()
+        else send(response, refusal(500, "internal error: see the output of the web UI's server"), isPublic)
       })
   })
   return {
@@ -165,39 +165,27 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
     case 'challenge':
       return { status: 204, body: '', headers: { [SIGNATURE_HEADER]: site.announcement?.sign(route.text) } }
     case 'signed-out':
-      if (site.local !== undefined) noteSignedOut(site.hub, route.text)
+      if (site.isLocal) noteSignedOut(site.hub, route.text)
       return { status: 204, body: '' }
-    case 'local':
-      return site.local?.(route, response) ?? refusal(404, 'actions are only available when plenum ui runs locally')
+    case 'api':
+      return site.api({ ...route, environment: intended ?? route.environment }, response)
     case 'vault': {
       const vault = site.vaults.get(intended ?? route.environment ?? site.hub.environment)
       if (vault === undefined) return refusal(404, 'environment not found in plenum.yaml')
       const token = route.headers['x-vault-token'] ?? ''
       if (route.path === 'auth/token/revoke-self' && site.handOvers.some((one) => one.hasLent(token)))
         return { status: 204, body: '' }
-      return forwardToVault(route, response, { vault, kvMount: site.hub.hub.vault.mount, timeoutMs: site.timeoutMs })
+      return forwardToVault(route, response, { vault, timeoutMs: site.timeoutMs })
     }
   }
 }
 
-function describe({ hub: open, vaults, local, origins, isPublishing }: Site): UiHub {
-  const { hub, environment } = open
-  const declared = locationUnder(hub, undefined)
+function describe({ hub: open, vaults, isLocal, isPublishing }: Site): UiHub {
   return {
-    hub: declared.name,
-    mount: hub.vault.mount,
-    environment,
+    hub: declaredName(open.hub),
+    environment: open.environment,
     environments: [...vaults.values()].map((vault) => vault.describe()),
-    userpass: peopleMount(declared),
-    oidcRole: oidcRole(declared),
-    ...(local && { localOrigins: origins, signedOut: readSignedOut(open) }),
+    ...(isLocal && { isLocal, signedOut: readSignedOut(open) }),
     ...(isPublishing && { isPublishing }),
-    layout: {
-      vault: declared.vault,
-      teams: hub.teams ?? 'together',
-      renamed: hub.projects.flatMap(({ name, vaultName = name }) =>
-        vaultName === name ? [] : { project: name, vaultName },
-      ),
-    },
   }
 }

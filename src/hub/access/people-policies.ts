@@ -29,7 +29,7 @@ import { entriesOfProject, sharedEntries } from '../entry-groups.ts'
 
 /** The parts of a hub that user roles depend on. The web UI can build them from the declarations stored in Vault. */
 export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
-  readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[]
+  readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName' | 'newIds'>[]
   readonly entries: readonly Pick<DeclaredEntry, 'project' | 'kind' | 'id' | 'path' | 'copies' | 'sharedWith'>[]
 }
 
@@ -81,6 +81,8 @@ export function peopleMount({ name }: Pick<Hub, 'name'>): string {
  */
 export function newIdsOf(hub: PeopleHub, project: string): string | null {
   if (hub.teams === 'apart') return ''
+  const published = hub.projects[0]?.newIds === undefined ? undefined : hub.projects.find((one) => one.name === project)
+  if (published?.newIds !== undefined) return published.newIds
   const prefix = prefixOf(project)
   const users = [projectsByOwnPrefix(hub.projects), projectsByIdPrefix(hub.entries)]
   return users.some((index) => [...(index.get(prefix) ?? [])].some((name) => name !== project)) ? null : prefix

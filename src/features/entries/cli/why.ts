@@ -1,12 +1,9 @@
 /** `plenum why`: prints the verdict, the lookup from this machine, and what each of Airflow's workloads got. */
-import { VERDICT } from '../../../hub/formats/check-result.ts'
 import { shellQuote } from '../../../airflow/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
 import type { Paint } from '../../../core/plan/index.ts'
-import { describeCheck } from '../../../core/reconcile/report-findings.ts'
-import { isFromReport } from '../../../core/reconcile/verified.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { checkLines } from '../../../terminal/check-lines.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -16,6 +13,7 @@ import type { LookupStep } from '../why-trace.ts'
 import { stepOf } from '../why-verdict.ts'
 import type { WhyFlags } from './options.ts'
 import { plenum } from '../../../base/findings/command-line.ts'
+import { headlineOf, otherChecks } from '../why-report.ts'
 
 export async function why(options: WhyFlags, screen: Screen, name: string): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
@@ -40,12 +38,9 @@ export async function why(options: WhyFlags, screen: Screen, name: string): Prom
 
 function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): string {
   const { ok, kind, id, reason, hint, steps, workloads, checks } = found
-  const others = checks
-    .filter((one) => one.state !== 'ok' && !isFromReport(one) && describeCheck(one) !== reason)
-    // Most people's tokens cannot run the operator's checks, which says nothing about this id.
-    .filter(({ code, state }) => strict || state !== 'not-checked' || code.startsWith('airflow-'))
+  const { tone, text } = headlineOf(found)
   const verdict = [
-    headline(found, paint),
+    tone === 'plain' ? text : paint[tone](text),
     ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
     ...(hint === null ? [] : [`fix:    ${hint.split('\n').map(visible).join('\n        ')}`]),
   ]
@@ -60,7 +55,7 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
       ),
     ],
     [
-      ...checkLines(others, paint),
+      ...checkLines(otherChecks(found, strict), paint),
       ...(ok && checks.some(({ message }) => message === otherTeams().message)
         ? [`${otherTeams().message}; ${otherTeams().hint}`]
         : []),
@@ -69,23 +64,6 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
   ]
     .flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n')))
     .join('\n\n')
-}
-
-function headline({ kind, id, outcome, message, reason, steps, checks }: ExplainedLookUp, paint: Paint): string {
-  const entry = `${kind === 'env' ? 'environment variable' : kind} ${visible(id)}`
-  if (kind === 'env' && outcome === 'unknown' && steps.length === 0)
-    return paint.warn(`${entry} does not come from Vault`)
-  if (outcome === 'unknown') return paint.warn(`cannot determine whether Airflow can read ${entry} from Vault`)
-  if (outcome === 'not-found')
-    return paint.bad(message === null ? `Airflow does not get Vault's value for ${entry}` : visible(message))
-  if (reason !== null) return paint.bad(`${entry} is in Vault, but Airflow cannot rely on it`)
-  const states = new Set(checks.flatMap(({ code, state }) => (code === VERDICT ? state : [])))
-  if (kind === 'env' && states.size === 0) return `${entry} is in Vault, for other programs than Airflow`
-  return states.has('ok') && !states.has('not-checked')
-    ? paint.good(`Airflow gets ${entry} from Vault`)
-    : paint.warn(
-        `${entry} was found from this machine, but ${states.has('ok') ? 'only partly' : 'not'} checked in Airflow`,
-      )
 }
 
 function stepLines(title: string, steps: readonly LookupStep[]): string[] {

@@ -1,0 +1,56 @@
+/**
+ * A visitor is a user of the web UI. Its server runs the commands' operations with the visitor's token, so the visitor
+ * must get none of this machine's logins, programs or files by that.
+ */
+import { devNull } from 'node:os'
+import { join } from 'node:path'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import { configFolder } from './config-folder.ts'
+import type { Endpoint } from './endpoint-type.ts'
+import type { OpenHub } from './open-hub.ts'
+import { envSourceOf } from './process-env.ts'
+import { runFolder } from './run-folder.ts'
+
+export interface Visitor {
+  /** The only token that Vault gets. */
+  readonly token: Sensitive<string>
+  /** The running Vault, if the caller has located it. A stopped server is never started. */
+  readonly endpoint?: Endpoint | undefined
+  /** With `edit`, declarations may change, but never a field's source. `none` comes from `withoutCheckout`. */
+  readonly checkout: 'edit' | 'read' | 'none'
+}
+
+type Visited = Pick<OpenHub, 'visitor'>
+
+/** Without a checkout, the entries come from catalogs that teams write. Never derive a policy or a list from them. */
+export const hasCheckout = ({ visitor }: Visited): boolean => visitor?.checkout !== 'none'
+
+export const editsFiles = ({ visitor }: Visited): boolean => (visitor?.checkout ?? 'edit') === 'edit'
+
+/**
+ * Returns the hub's settings alone: no project, entry, file or environment variable. Its folders are below the null
+ * device, so code that forgets about visitors finds nothing there, and cannot write.
+ */
+export function withoutCheckout(open: OpenHub, visitor: Omit<Visitor, 'checkout'>): OpenHub {
+  const { name, prefix, airflow, vault, teams, environments } = open.hub
+  const { environment, target, commandName, consent } = open
+  const folder = join(devNull, 'plenum')
+  const place = { file: join(folder, 'plenum.yaml'), folder, envFiles: [] }
+  return {
+    hub: { name, prefix, airflow, vault, teams, environments, ...place, projects: [], entries: [] },
+    environment,
+    target: target.kind === 'remote' ? { ...target, pipelines: undefined } : target,
+    commandName,
+    consent,
+    env: envSourceOf({ processEnv: { HOME: folder } }),
+    files: { read: () => undefined, isFolder: () => false, readLink: () => undefined },
+    run: runFolder(folder, environment, environment),
+    stores: { first: environment, copies: [] },
+    config: configFolder({ env: {}, home: folder }),
+    visitor: { ...visitor, checkout: 'none' },
+  }
+}
+
+export function withoutEdits(open: OpenHub): OpenHub {
+  return open.visitor?.checkout === 'edit' ? { ...open, visitor: { ...open.visitor, checkout: 'read' } } : open
+}

@@ -1,0 +1,111 @@
+/**
+ * Handles `POST /api/<env>/<route>`, with limits on size, time and concurrency.
+ *
+ * Invariant: nothing else happens before Vault has accepted the request's token. An operation runs with that token
+ * alone, never prompts, and starts no program except `docker` to list containers.
+ */
+import { createHash } from 'node:crypto'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { promisify } from 'node:util'
+import { gzip } from 'node:zlib'
+import { LRUCache } from 'lru-cache'
+import { ACTIONS } from './actions.ts'
+import { type Admitted, SignedOut, Visits } from './visit.ts'
+import { Busy, Turns } from './turns.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
+import { type Reply, refusal } from './reply.ts'
+import type { ToApi } from './route.ts'
+import type { Vaults } from './environment-vault.ts'
+import { type Warning, refusalOf } from './routes/action.ts'
+import { parseRecord } from '../../base/json/index.ts'
+import { readBody } from './proxy.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { withSelection } from '../../base/system/selection.ts'
+
+export type Api = (route: ToApi, response: ServerResponse) => Promise<Reply>
+
+export interface ApiOptions {
+  /** False if the web UI is served to other users. */
+  readonly isLocal: boolean
+  readonly origin: string
+  readonly timeoutMs: number
+}
+
+/** Above the 1 MiB that Vault's Raft storage allows for an entry, to leave room for JSON escaping. */
+const MAX_BODY_BYTES = 4 * 1024 * 1024
+
+export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions): Api {
+  const turns = new Turns()
+  const visits = new Visits(vaults)
+  // A browser that lost the reply to a confirmed write sends the same request again, and gets that reply.
+  const confirmed = new LRUCache<string, Promise<Reply>>({ max: 1000, ttl: 300_000, ttlAutopurge: true })
+
+  return async ({ environment, action: name }, response) => {
+    const request = response.req
+    const [vault, action] = [vaults.get(environment), ACTIONS.get(name)]
+    if (vault === undefined || action === undefined) return refusal(404, 'unknown environment or route')
+    const token = request.headers['x-vault-token']
+    if (typeof token !== 'string' || !/^[!-~]+$/.test(token)) return refusal(401, 'sign in first')
+    const isOwnMachine = isLocal && !isForwarded(request)
+    if (action.isLocalOnly && !isOwnMachine) return refusal(404, 'only a local plenum ui can do this')
+    const body = await readBody(request, MAX_BODY_BYTES)
+    if (!Buffer.isBuffer(body)) return body
+    const asked = parseRecord(body.toString())
+    const work = action.prepare(asked)
+    if (work === undefined) return refusal(400, 'invalid request body for this route')
+
+    const left = new AbortController()
+    response.once('close', () => left.abort())
+    const isWrite = asked?.['confirm'] !== undefined
+    // A confirmed write runs to its end, even if the tab closes.
+    const signal = isWrite ? new AbortController().signal : AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
+    const warnings: Warning[] = []
+    const observer: Observer = {
+      tell: (event) => void (event.kind === 'warning' && warnings.push({ text: event.text, hint: event.hint })),
+    }
+    const key = createHash('sha256').update(`${environment} ${token}`).digest('hex')
+    const run = async (admitted: Admitted): Promise<Reply> => {
+      signal.throwIfAborted()
+      const visit = await visits.open(admitted, { isLocal: isOwnMachine, origin, observer, signal })
+      const text = JSON.stringify({ result: await work(visit), warnings })
+      // The size of a compressed reply can betray its content, so only lists are compressed, which have no values.
+      if (!action.isList || !/\bgzip\b/.test(request.headers['accept-encoding'] ?? '')) return { status: 200, body: text }
+      return { status: 200, body: await promisify(gzip)(text), headers: { 'content-encoding': 'gzip' } }
+    }
+    const answer = (admitted: Admitted): Promise<Reply> => {
+      const start = () => turns.run(key, () => run(admitted))
+      if (!isWrite) return start()
+      const id = createHash('sha256').update(`${key} ${name} `).update(body).digest('hex')
+      if (!confirmed.has(id)) confirmed.set(id, start())
+      return confirmed.get(id) ?? start()
+    }
+    return withSelection({ environment }, async () => {
+      try {
+        return await unlessAborted(visits.admit(environment, sensitive(token), signal, answer), signal)
+      } catch (error) {
+        if (!signal.aborted) return replyTo(error, action.ifUnavailable?.(vault.hub))
+        return refusal(504, `the request did not finish within ${timeoutMs / 1000} s`)
+      }
+    })
+  }
+}
+
+/** A reverse proxy can expose `plenum ui` to other users even if it was started without `--url`. */
+function isForwarded({ headers }: IncomingMessage): boolean {
+  return Object.keys(headers).some((name) => /^(?:forwarded|via|x-real-ip|x-forwarded-.+)$/.test(name))
+}
+
+/** A database driver may go on until its own timeout. The operation keeps its turn that long. */
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(new Error('aborted')), { once: true })
+    work.then(resolve, reject)
+  })
+}
+
+function replyTo(error: unknown, ifUnavailable: string | undefined): Reply {
+  if (error instanceof Busy) return refusal(429, 'too many requests are waiting; try again in a moment')
+  if (error instanceof SignedOut) return refusal(401, 'Vault rejected your token')
+  const { status, text, hint } = refusalOf(error)
+  return refusal(status, text, ...[hint, status === 503 ? ifUnavailable : undefined].filter((one) => one !== undefined))
+}
