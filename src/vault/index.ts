@@ -104,7 +104,7 @@ export {
   unseal,
 } from './seal.ts'
 export { openSecrets, type ServiceField, type ServiceOptions, type ServiceSecrets } from './service.ts'
-export { disableLockout, disableLockoutCommand, listLockedOut } from './lockout.ts'
+export { disableLockout, disableLockoutCommand, listLockedOut, unlockUser } from './lockout.ts'
 export { restoreSnapshot, saveSnapshot } from './snapshot.ts'
 export {
   type AuthMountInfo,

@@ -4,13 +4,14 @@
  */
 import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
-import { encodeFolder } from './path.ts'
+import { encodeFolder, encodeName } from './path.ts'
+import type { VaultRequester } from './requester.ts'
 
 /**
  * Returns the locked-out users of the auth method with this accessor. Vault and OpenBao keep listing a user after the
  * lockout expires.
  */
-export async function listLockedOut(client: VaultClient, accessor: string, signal?: AbortSignal): Promise<string[]> {
+export async function listLockedOut(client: VaultRequester, accessor: string, signal?: AbortSignal): Promise<string[]> {
   const { status, body } = await requestVault(client, 'GET', 'sys/locked-users', { signal })
   // Vault before 1.13 has no lockout.
   if (status === 404) return []
@@ -18,6 +19,16 @@ export async function listLockedOut(client: VaultClient, accessor: string, signa
     .flatMap((namespace) => namespace.at('mount_accessors').optional()?.items() ?? [])
     .filter((mount) => mount.at('mount_accessor').string() === accessor)
     .flatMap((mount) => mount.at('alias_identifiers').optional()?.strings() ?? [])
+}
+
+/** Ends a user's lockout and resets their count of failed logins. Succeeds for any name, locked out or not. */
+export async function unlockUser(
+  client: VaultRequester,
+  accessor: string,
+  name: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  await requestVault(client, 'POST', `sys/locked-users/${encodeName(accessor)}/unlock/${encodeName(name)}`, { signal })
 }
 
 /**

@@ -14,12 +14,14 @@ import {
   deleteUser,
   enableAuth,
   type JsonRecord,
+  listLockedOut,
   lookupSelf,
   readAuthMounts,
   readPolicy,
   readUserPolicies,
   revokeLogins,
   type TokenInfo,
+  unlockUser,
   type UserPlace,
   wrapData,
   type Wrapped,
@@ -244,7 +246,7 @@ class PersonSteps {
           if (!(await writeUnlessRevoked(this.#at, own.name, own.text))) throw revokedError(name)
         },
       },
-      await this.#userStep(change, present, own.name),
+      await this.#userStep(change, present, own.name, method?.accessor),
     ]
   }
 
@@ -256,7 +258,13 @@ class PersonSteps {
     await changePolicies(this.#at, (edit) => edit(name, () => undefined))
   }
 
-  async #userStep(change: PersonChange, present: readonly string[] | undefined, own: string): Promise<AccessStep> {
+  /** `accessor` is undefined if the auth method is not enabled yet. */
+  async #userStep(
+    change: PersonChange,
+    present: readonly string[] | undefined,
+    own: string,
+    accessor: string | undefined,
+  ): Promise<AccessStep> {
     const { hub, client, signal } = this.#at
     const { name } = this.#user
     const policies =
@@ -269,7 +277,7 @@ class PersonSteps {
       if (now?.join() !== present?.join()) throw accessConflictError(name)
       return { ...SESSION, token_policies: policiesAfter([own, ...(now ?? [])], policies) }
     }
-    const invite = async (): Promise<void> => this.#invite(await settings())
+    const invite = async (): Promise<void> => this.#invite(await settings(), accessor)
     this.invites = present === undefined || change.kind === 'link'
     if (present === undefined)
       return { says: [`add the user ${name} and create a single-use invite link`, ...permissions], take: invite }
@@ -287,7 +295,7 @@ class PersonSteps {
    * Creates the link before changing the password, so that the old password still works if Vault refuses to create the
    * link.
    */
-  async #invite(settings: JsonRecord): Promise<void> {
+  async #invite(settings: JsonRecord, accessor: string | undefined): Promise<void> {
     const { client, signal } = this.#at
     const password = randomPassword()
     this.wrapped = await wrapData(
@@ -296,7 +304,22 @@ class PersonSteps {
       this.#validSeconds,
       signal,
     )
+    if (accessor !== undefined) await this.#unlock(accessor)
     await writeUser(client, this.#user, sensitive({ ...settings, password }), signal)
+  }
+
+  /** A lockout outlasts both a new password and the user's removal, and would waste the link. */
+  async #unlock(accessor: string): Promise<void> {
+    const { client, observer, signal } = this.#at
+    const { name } = this.#user
+    if ((await unlessDenied(() => unlockUser(client, accessor, name, signal))) !== 'hidden') return
+    const locked = await unlessDenied(() => listLockedOut(client, accessor, signal))
+    if (locked === 'hidden' || !locked.includes(name)) return
+    warn(
+      observer,
+      `Vault lists ${name} as locked out, and this token may not unlock users: using the link during the lockout wastes it`,
+      `wait until the lockout ends (15 minutes by default), or ask an administrator to run \`vault write -f sys/locked-users/${accessor}/unlock/${name}\``,
+    )
   }
 
   /**

@@ -300,6 +300,12 @@ export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
       capabilities: ['update', 'sudo'],
       why: "end a person's sessions",
     },
+    {
+      // The path has the method's accessor, which is random after this prefix. No pattern can select the hub's method.
+      path: { startingWith: 'sys/locked-users/auth_userpass_' },
+      capabilities: ['update'],
+      why: 'unlock a person who gets a new link',
+    },
   ]
 }
 

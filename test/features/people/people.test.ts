@@ -138,6 +138,37 @@ it('invalidates the password, the sessions and the previous link when a new link
   expect(await readable(hub, await welcome(later))).toEqual(['trading'])
 })
 
+async function lockOut(name: string): Promise<void> {
+  await welcome(await change(name, EDIT))
+  for (let guess = 0; guess < 5; guess += 1) await signIn(name, 'wrong')
+  expect(await signIn(name)).toBe('refused')
+}
+
+it('ends a lockout with a new link, also after a removal', async () => {
+  await lockOut('locked')
+  await lockOut('returning')
+  expect(await readable(hub, await welcome(await change('locked', { kind: 'link' })))).toEqual(['trading'])
+  await change('returning', { kind: 'remove' })
+  expect(await readable(hub, await welcome(await change('returning', EDIT)))).toEqual(['trading'])
+})
+
+it('warns of a lockout that the token may not end, but only if Vault lists it', async () => {
+  await lockOut('stuck')
+  await change('free', EDIT)
+  const { client } = hub.target
+  const policy = (await readPolicy(client, `${own}-operator`)) ?? ''
+  const warnings = async (name: string, without: string): Promise<number> => {
+    await writePolicy(client, `no-unlock-${own}`, policy.replaceAll(without, 'none'))
+    const told: unknown[] = []
+    const { link } = await change(name, { kind: 'link' }, agreeing(told), await tokenOf(hub, `no-unlock-${own}`))
+    expect(link).toBeDefined()
+    return told.length
+  }
+  expect(await warnings('stuck', 'sys/locked-users/')).toBe(1)
+  expect(await warnings('free', 'sys/locked-users/')).toBe(0)
+  expect(await warnings('stuck', 'sys/locked-users')).toBe(0)
+})
+
 it("revokes only a removed user's sessions, in whatever case they typed their name", async () => {
   const tokens = [
     await welcome(await change('temp', EDIT)),

@@ -49,7 +49,7 @@ export const PEOPLE_COMMAND = defineCommand({
       name: 'link',
       summary: 'Create a new invite link, for a forgotten password',
       description:
-        "Prints a new single-use invite link. The person's password, sessions and earlier links stop working.",
+        "Prints a new single-use invite link. The person's password, sessions and earlier links stop working. A lockout after wrong passwords ends.",
       arguments: NAME,
       options: LINK_OPTIONS,
       examples: ['plenum people link analyst'],
