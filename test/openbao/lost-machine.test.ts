@@ -64,7 +64,7 @@ it('invalidates all credentials on the lost machine', async () => {
     await works('auth/approle/login', lost.airflow),
   ]
   const invite = async (call: string) => {
-    const token = /#wrap=(\S+)/.exec(await run(`people ${call} --yes`))?.[1] ?? ''
+    const token = /#wrap=([\w.-]+)/.exec(await run(`people ${call} --yes`))?.[1] ?? ''
     return c.ask(
       async (client) => (await client.request('POST', 'sys/wrapping/unwrap')).body.data.password,
       staticToken(sensitive(decodeURIComponent(token))),

@@ -22,7 +22,7 @@ export async function tokenOf({ target }: TeamsHub, ...policies: string[]): Prom
 }
 
 export function unwrap({ target }: TeamsHub, link: Sensitive<string> | undefined): Promise<RawAnswer> {
-  return target.request('POST', 'sys/wrapping/unwrap', { token: link?.reveal().split('#wrap=')[1] ?? '' })
+  return target.request('POST', 'sys/wrapping/unwrap', { token: link?.reveal().match(/#wrap=([^&]+)/)?.[1] ?? '' })
 }
 
 /** Returns the projects in `PROJECTS` in which this token can read a value. */

@@ -113,7 +113,7 @@ export async function planPerson(
     outcome() {
       const { wrapped, sessions } = person
       if (wrapped === undefined) return { sessions, link: undefined }
-      const url = wrapped.token.map((token) => `${page}/welcome#wrap=${encodeURIComponent(token)}`)
+      const url = wrapped.token.map((token) => `${page}/welcome#wrap=${encodeURIComponent(token)}&user=${name}`)
       return { sessions, link: { url, expiresAt: wrapped.expiresAt, vaultAddress: at.client.address } }
     },
   }

@@ -20,9 +20,10 @@ import { plenum } from '../../base/findings/command-line.ts'
 
 /** Returns the token in an invite link. Error messages never include the link. @throws {CommandError} */
 export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<string> {
-  const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
+  const [, environment, token] =
+    /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)(?:&user=[\w.-]+)?$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
-    throw usageError('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
+    throw usageError('not a valid invite link', 'paste the whole link, which contains /welcome#wrap=…')
   // Reject a link for a different environment, but only if that environment uses a remote Vault. For another user's
   // embedded server, the environment's name in the link may differ from its name in this plenum.yaml.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
@@ -66,9 +67,13 @@ export async function acceptInvite(
   const newLink = `ask the operator for a new link (${plenum(`people link ${user.name}`)})`
   try {
     const login = await tryPassword(at, user, sensitive(data.at('password').string()))
-    if (typeof login === 'string')
+    if (login === 'wrong')
+      throw new CommandError('invite-unusable', `this invite link for ${user.name} is no longer valid`, {
+        hint: `a newer link has replaced it, the user was removed, or it is not for hub ${hub.hub.name}. Use the newest link, or ${newLink}`,
+      })
+    if (login === 'denied')
       throw new CommandError('invite-unusable', `hub ${hub.hub.name} does not accept this invite for ${user.name}`, {
-        hint: `the link may have been replaced or may belong to another hub, or the account may be locked for 15 minutes. Use the newest link, or ${newLink}`,
+        hint: `the account may be locked after wrong passwords, or the link may belong to another hub. It is now used up, so ${newLink}`,
       })
     await withClient(openClient(endpoint, staticToken(login.token)), (client) => setOwnPassword(client, user, password))
     return sessionOf({ kind: 'password', ...user }, login)

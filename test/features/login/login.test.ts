@@ -136,8 +136,9 @@ it('does not use up an invite on bad input, and rejects a used or replaced invit
   const kim = new Teammate()
   const replaced = await invite('kim', 'edit')
   const link = await linkFor('kim', { kind: 'link' })
-  expect(await kim.run('login --invite', `${replaced}\n${PASSWORD}`)).toMatchObject(
-    failure(/link may have been replaced/),
+  // A link need not name the user.
+  expect(await kim.run('login --invite', `${replaced.replace(/&user=kim$/, '')}\n${PASSWORD}`)).toMatchObject(
+    failure(/invite link for kim is no longer valid/),
   )
   expect(await kim.run('login --invite', link.replace('#', ''))).toMatchObject(failure(/not a valid invite link/, 2))
   expect(await kim.run('login --invite', link)).toMatchObject(failure(/a new password is required/, 2))

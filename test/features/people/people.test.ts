@@ -90,7 +90,9 @@ it('lists the steps of each command in a dry run', async () => {
 
 it('grants access to one project with a single-use link, and leaves the plan empty', async () => {
   const added = await change('Analyst', EDIT, { url: 'https://plenum.example.com/ui/', validMs: 7_200_000 })
-  expect(added.link?.url.reveal()).toMatch(/^https:\/\/plenum\.example\.com\/ui\/dev\/welcome#wrap=.{20}/)
+  expect(added.link?.url.reveal()).toMatch(
+    /^https:\/\/plenum\.example\.com\/ui\/dev\/welcome#wrap=[\w.-]{20,}&user=analyst$/,
+  )
   expect(((added.link?.expiresAt ?? 0) - Date.now()) / 3_600_000).toBeCloseTo(2, 1)
   expect(inspect(added, { depth: null })).not.toContain('#wrap')
   const token = await welcome(added)
