@@ -4,12 +4,21 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import {
   ADMINISTRATORS,
   type Grant,
+  hasDenial,
   oidcRole,
   type PeopleHub,
   peopleMount,
   personPolicyPrefix,
 } from '../../hub/index.ts'
-import { findGroup, listUsers, readAuthMounts, readRole, readUserPolicies, VaultError } from '../../vault/index.ts'
+import {
+  findGroup,
+  listUsers,
+  readAuthMounts,
+  readPolicy,
+  readRole,
+  readUserPolicies,
+  VaultError,
+} from '../../vault/index.ts'
 import { readAdministrators } from './administrators.ts'
 import { grantNamed } from './grants.ts'
 import { groupsOf } from './oidc-role.ts'
@@ -23,6 +32,8 @@ export interface Holder {
   readonly grants: readonly Grant[]
   /** Policies that were granted outside Plenum, and policies of projects that no longer exist in the hub. */
   readonly otherPolicies: readonly string[]
+  /** Set while `plenum revoke person:NAME` is in force, if the token may read the user's own policy. */
+  readonly isRevoked?: true
 }
 
 export interface People {
@@ -44,10 +55,13 @@ export async function readPeople(at: PeopleVault, isConfined: boolean): Promise<
   const administrators = await readAdministrators(at)
   if (administrators === 'hidden') hidden.push(ADMINISTRATORS.mount)
   else
-    for (const { name, policies } of administrators) {
-      const held = policies.filter((policy) => policy !== `${personPolicyPrefix(at.hub)}${name}`)
-      holders.push({ kind: 'administrator', name, mount: ADMINISTRATORS.mount, ...splitPolicies(at.hub, held) })
-    }
+    for (const { name, policies } of administrators)
+      holders.push({
+        kind: 'administrator',
+        name,
+        mount: ADMINISTRATORS.mount,
+        ...(await accessOfUser(at, name, policies)),
+      })
   for (const [path, { type, accessor }] of methods) {
     if (type !== 'oidc') continue
     const mount = path.slice(0, -1)
@@ -63,13 +77,25 @@ function noneWithoutMount(error: unknown): Holder[] {
   throw error
 }
 
-async function persons({ hub, client, signal }: PeopleVault): Promise<Holder[]> {
+async function persons(at: PeopleVault): Promise<Holder[]> {
+  const { hub, client, signal } = at
   const mount = peopleMount(hub)
   return mapBounded(await listUsers(client, mount, signal), client.pace, async (name): Promise<Holder> => {
-    const all = (await readUserPolicies(client, { mount, name }, signal)) ?? []
-    const policies = all.filter((policy) => policy !== `${personPolicyPrefix(hub)}${name}`)
-    return { kind: 'person', name, mount, ...splitPolicies(hub, policies) }
+    const policies = (await readUserPolicies(client, { mount, name }, signal)) ?? []
+    return { kind: 'person', name, mount, ...(await accessOfUser(at, name, policies)) }
   })
+}
+
+/** A user's own policy grants no role, but a revocation is written into it. */
+async function accessOfUser(
+  { hub, client, signal }: PeopleVault,
+  name: string,
+  policies: readonly string[],
+): Promise<Pick<Holder, 'grants' | 'otherPolicies' | 'isRevoked'>> {
+  const own = `${personPolicyPrefix(hub)}${name}`
+  const text = policies.includes(own) ? await unlessDenied(() => readPolicy(client, own, signal)) : undefined
+  const held = policies.filter((policy) => policy !== own)
+  return { ...splitPolicies(hub, held), ...(text !== 'hidden' && hasDenial(text) && { isRevoked: true }) }
 }
 
 async function groups({ hub, client, signal }: PeopleVault, mount: string, accessor: string): Promise<Holder[]> {

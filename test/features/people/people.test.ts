@@ -11,6 +11,7 @@ import {
   type PersonChanged,
   type PersonOptions,
 } from '../../../src/features/people/people.ts'
+import { revoke } from '../../../src/features/revoke/revoke.ts'
 import { deletePolicy, readAuthMounts, readPolicy, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf, unwrap } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
@@ -186,6 +187,24 @@ it("revokes only a removed user's sessions, in whatever case they typed their na
     undefined,
   ])
   await expect(change('temp', { kind: 'remove' })).rejects.toMatchObject({ code: 'people-unknown' })
+})
+
+it('lists a revoked person as revoked, if the token may read their policy', async () => {
+  await change('suspect', EDIT)
+  expect(await listed('suspect')).not.toHaveProperty('isRevoked')
+  await hub.withToken(operator, () => revoke(hub.open(), 'person:suspect', { ...agreeing(), isDrill: false }))
+  expect(await listed('suspect')).toMatchObject({ isRevoked: true })
+  await writePolicy(
+    hub.target.client,
+    `blind-${own}`,
+    `path "sys/policies/acl/${own}-person-*" { capabilities = ["deny"] }`,
+  )
+  const printed = async (token: string): Promise<string> => {
+    const env = { VAULT_TOKEN: token, HOME: join(hub.folder, 'home') }
+    return (await runPlenum(['people', 'list', '--trust'], { cwd: hub.folder, env })).stdout
+  }
+  expect(await printed(operator)).toMatch(/suspect +revoked: edit in trading/)
+  expect(await printed(await tokenOf(hub, `${own}-operator`, `blind-${own}`))).toMatch(/suspect +edit in trading/)
 })
 
 it('reports when the token may not revoke sessions', async () => {

@@ -24,10 +24,10 @@ type Changed = AccessChanged & Partial<PersonChanged>
 export async function people(options: GlobalOptions, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
   const { holders, hidden, unchecked } = await interruptible((signal) => listPeople(hub, { observer: screen, signal }))
-  const rows = holders.map(({ kind, name, path, grants, otherPolicies }) => {
+  const rows = holders.map(({ kind, name, path, grants, otherPolicies, isRevoked }) => {
     const roles = [...grants.map(describeGrant), ...otherPolicies.map(describePolicy)]
     const from = path === undefined ? '' : ` (${visible(path)})`
-    return [kind, visible(name), `${roles.join(', ') || 'no role'}${from}`]
+    return [kind, visible(name), `${isRevoked ? 'revoked: ' : ''}${roles.join(', ') || 'no role'}${from}`]
   })
   for (const line of table(rows, { minWidths: ['person'.length] })) screen.print(line)
   if (holders.length + hidden.length + unchecked.length === 0)
