@@ -61,7 +61,9 @@ describe('lines as python-dotenv reads them', () => {
     ['A b\nC=d', { C: 'd' }, [1]],
     ['C=d\nA="b\nE=f', { C: 'd', E: 'f' }, [2]],
     ["A='b'c\nC=d", { C: 'd' }, [1]],
-    ['A="b\n" c\nC=d', { C: 'd' }, [1]],
+    ['A="b\n" c\nC=d', { C: 'd' }, [1, 2]],
+    ['A="b\r\nB=c\r\n\r\n# d\r\nE="f"\r\nC=d', { C: 'd' }, [1, 2, 5]],
+    ["'A=b\nB=c'\nC=d", { C: 'd' }, [2]],
   ])('skips the lines that cannot be read in %j', (text, expected, lines) => {
     expect(values(text)).toEqual(expected)
     expect(parseDotenv(text, NOTHING).problems.map(({ line }) => line)).toEqual(lines)
@@ -156,6 +158,21 @@ describe('line numbers', () => {
       { line: 1, text: 'skipped this line: missing closing quote' },
       { line: 2, text: 'skipped this line: unexpected text after the closing quote' },
     ])
+  })
+
+  it('are reported for each line that an open quote swallows', () => {
+    expect(parseDotenv('A="b\nC="planted"', NOTHING).problems).toEqual([
+      { line: 1, text: 'skipped this line: unexpected text after the closing quote' },
+      { line: 2, text: 'skipped this line: a quote on line 1 is still open' },
+    ])
+  })
+
+  it.each<readonly [string, number[]]>([
+    ['A="b\nB=c\ntext\nexport d = e\nF="', [2, 4, 5]],
+    ['A="-----BEGIN KEY-----\nbWFkZQ==\nbWFkZSA=\nQQ==\n-----END KEY-----"', []],
+    ["A='bWFk\nbWFkZSA='", []],
+  ])('are listed for assignments inside the valid value %j', (text, enclosed) => {
+    expect(parseDotenv(text, NOTHING)).toMatchObject({ problems: [], enclosed })
   })
 
   it('show where a value ends, which lines it overrides, and which lines set nothing', () => {

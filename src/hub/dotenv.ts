@@ -56,10 +56,15 @@ export interface DotenvProblem {
 
 export interface Dotenv {
   readonly values: ReadonlyMap<string, DotenvValue>
-  /** The unparsable lines, which python-dotenv would also skip. */
+  /** The unparsable lines, which python-dotenv would also skip, and the lines that their open quotes swallow. */
   readonly problems: readonly DotenvProblem[]
   /** The lines that have a name but no `=`. Such a line unsets any earlier value of that name. */
   readonly bare: readonly number[]
+  /**
+   * The lines that look like `NAME=value` but are inside a multi-line value. That is valid, but is also what a missing
+   * quote can cause.
+   */
+  readonly enclosed: readonly number[]
   /** The line at which expansion exceeded its limit. The file then has no values, and this line is its only problem. */
   readonly tooLargeAt?: number
 }
@@ -91,15 +96,18 @@ const LINE = /[^\r\n]*/y
 const COMMENT_AND_END = /[^\S\r\n]*(?:#[^\r\n]*)?(?=[\r\n]|$)/y
 /** Also matches a byte order mark. */
 const SPACE = /\s*/y
+/** Matches a line that starts with `NAME=`, except for the padded last line of base64. */
+const ASSIGNMENT = /^\s*(?:export\s+)?(?:[A-Z_][A-Z\d_]*=(?!=)|[A-Za-z_]\w*\s*=(?!=*["']?\s*$))/
 
 /** Parses a `.env` file. `env` is the process environment, used to expand `${NAME}`. */
 export function parseDotenv(text: string, env: EnvSource): Dotenv {
   const values = new Map<string, DotenvValue & { readonly earlier: number[] }>()
   const problems: DotenvProblem[] = []
   const bare: number[] = []
+  const enclosed: number[] = []
   const budget = new ExpansionBudget()
   for (const entry of scan(text)) {
-    const { line } = entry
+    const { line, further } = entry
     if ('problem' in entry) problems.push({ line, text: entry.problem })
     else if (!entry.statement.isSet) {
       values.delete(entry.statement.name)
@@ -109,7 +117,13 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
       const isLiteral = text.charAt(statement.valueStart) === "'"
       const expanded = isLiteral ? { text: value, references: [] } : expandVariables(value, env, values, budget)
       if (expanded === undefined)
-        return { values: new Map(), problems: [{ line, text: EXPANSION_TOO_LARGE }], bare: [], tooLargeAt: line }
+        return {
+          values: new Map(),
+          problems: [{ line, text: EXPANSION_TOO_LARGE }],
+          bare: [],
+          enclosed: [],
+          tooLargeAt: line,
+        }
       const { text: clear, references } = expanded
       // The assignments to a name share one list. A copy for each would need quadratic memory.
       const before = values.get(statement.name)
@@ -119,8 +133,14 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
       const found = { value: sensitive(clear), line, lastLine, earlier, references }
       values.set(statement.name, expands.length === 0 ? found : { ...found, expands })
     }
+    const isValue = !('problem' in entry) && entry.statement.isSet
+    for (const [index, written] of further.entries()) {
+      if (isValue && ASSIGNMENT.test(written)) enclosed.push(line + index + 1)
+      if (!isValue && /^\s*[^\s#]/.test(written))
+        problems.push({ line: line + index + 1, text: `skipped this line: a quote on line ${line} is still open` })
+    }
   }
-  return { values, problems, bare }
+  return { values, problems, bare, enclosed }
 }
 
 /** Returns the statements of a `.env` file in order, including overridden ones. */
@@ -144,14 +164,23 @@ const NO_ASSIGNMENT = 'skipped this line: expected KEY=value'
 const UNCLOSED = 'skipped this line: missing closing quote'
 const TEXT_AFTER_QUOTE = 'skipped this line: unexpected text after the closing quote'
 
-function* scan(text: string): Generator<Scanned & { readonly line: number }> {
+/** `further` has the text of the statement's lines after its first. */
+function* scan(text: string): Generator<Scanned & { readonly line: number; readonly further: readonly string[] }> {
   const reader = new DotenvScanner(text)
   for (reader.read(SPACE); !reader.atEnd; reader.read(SPACE)) {
-    const { line } = reader
+    const { line, offset } = reader
     if (reader.read(COMMENT_AND_END) !== undefined) continue
-    yield { ...readStatement(reader), line }
+    const scanned = readStatement(reader)
     // Skip the rest of a line that has a problem.
     reader.read(LINE)
+    yield {
+      ...scanned,
+      line,
+      further: text
+        .slice(offset, reader.offset)
+        .split(/\r\n|[\r\n]/)
+        .slice(1),
+    }
   }
 }
 

@@ -4,7 +4,8 @@
  */
 export const FILES = {
   'import-bad-line': {
-    happened: 'a line is not in the form `KEY=value`. All other lines were read',
+    happened:
+      'a line is not in the form `KEY=value`, or is inside a quote that an earlier line opened. All other lines were read',
     fix: 'fix the line shown in the message',
   },
   'import-compose-variable': {

@@ -177,6 +177,18 @@ describe('.env files', () => {
     expect(JSON.stringify(findings)).not.toMatch(/pa#ss|opened only|lonely/)
   })
 
+  it('name the lines that a missing quote swallows', () => {
+    const { findings } = read('A="a\nB=planted\nC="c"\nD="d\nE=planted\nF=6"\n')
+    expect(findings.map(({ severity, where }) => `${severity} ${where}`)).toEqual([
+      'error .env:1',
+      'error .env:2',
+      'error .env:3',
+      'warning .env:5',
+      'warning .env:6',
+    ])
+    expect(JSON.stringify(findings)).not.toContain('planted')
+  })
+
   it('are refused if they are not valid UTF-8', () => {
     const bytes = Buffer.from('A=1\nB=p\xe4ss\n', 'latin1')
     expect(() => read(bytes)).toThrow('.env:2 is not valid UTF-8 text')

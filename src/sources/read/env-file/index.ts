@@ -94,11 +94,13 @@ function tracesOf({ values }: Dotenv): ReadonlyMap<string, Trace> {
 
 const UTF16_LINE = 'line skipped: it looks like UTF-16, which Windows PowerShell writes when appending with >>'
 
-function problems(file: TextFile, { problems: all, bare }: Dotenv): Finding[] {
+function problems(file: TextFile, { problems: all, bare, enclosed }: Dotenv): Finding[] {
   const without = 'this line has no equals sign and sets nothing'
+  const inside = 'this line sets nothing, because it is part of a quoted value that starts above it'
   return [
     ...all.map(({ line, text }) => badLine(file, line, undefined, text)),
     ...bare.map((line): Finding => ({ ...badLine(file, line, undefined, without), severity: 'warning' })),
+    ...enclosed.map((line): Finding => ({ ...badLine(file, line, undefined, inside), severity: 'warning' })),
   ]
 }
 
