@@ -22,10 +22,32 @@ export function readConnectionText(id: string, text: Sensitive<string>): TextRea
   return text.reveal().trimStart().startsWith('{') ? readJsonText(id, text) : readUriText(id, text)
 }
 
+/** Other programs' URLs. Airflow parses them without an error, but into the wrong fields or a type that no hook has. */
+const FOREIGN_URLS = [
+  {
+    pattern: /^\s*jdbc:(?!\/\/)/i,
+    problem: 'the input is a JDBC URL, not an Airflow connection URI',
+    hint: `${URI_HINT}. For Airflow's JDBC hook, use the type "jdbc" and put the URL, without the password, in the host field`,
+  },
+  {
+    pattern: /^\s*[\w.-]+\+[\w.+-]*:\/\//,
+    problem: `the input has a "+" in its type, like a SQLAlchemy URL, but Airflow's connection types name no driver`,
+    hint: 'put only the connection type before "://", such as postgres, mysql or mssql. To keep the type as it is, set the field conn_type',
+  },
+  {
+    pattern: /^[^/]*\/\/(?:(?:[^/?#]*@)?[^/?#@;]*;[^@]*$|[^/?#]*;password=)/i,
+    problem: 'the input has settings after a ";", which Airflow would read as part of the host',
+    hint: URI_HINT,
+  },
+] as const
+
 export function readUriText(id: string, uri: Sensitive<string>): TextReading {
+  const foreign = FOREIGN_URLS.find(({ pattern }) => pattern.test(uri.reveal()))
+  if (foreign !== undefined) return { problem: foreign.problem, hint: foreign.hint }
   const reading = readUri(id, uri)
   if (reading.kind !== 'fields') return { problem: `the input ${INVALID_URI}`, hint: reading.hint ?? URI_HINT }
-  return uri.reveal().includes('://') ? reading : { problem: `the input ${INVALID_URI}`, hint: URI_HINT }
+  // Airflow also accepts `a:b://c`, as the type `a` with a mangled schema.
+  return /^[^:]+:\/\//.test(uri.reveal()) ? reading : { problem: `the input ${INVALID_URI}`, hint: URI_HINT }
 }
 
 function readJsonText(id: string, text: Sensitive<string>): TextReading {
