@@ -11,6 +11,7 @@ import {
   type PersonChanged,
   type PersonOptions,
 } from '../../../src/features/people/people.ts'
+import { revoke } from '../../../src/features/revoke/revoke.ts'
 import { deletePolicy, readAuthMounts, readPolicy, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf, unwrap } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
@@ -90,7 +91,9 @@ it('lists the steps of each command in a dry run', async () => {
 
 it('grants access to one project with a single-use link, and leaves the plan empty', async () => {
   const added = await change('Analyst', EDIT, { url: 'https://plenum.example.com/ui/', validMs: 7_200_000 })
-  expect(added.link?.url.reveal()).toMatch(/^https:\/\/plenum\.example\.com\/ui\/dev\/welcome#wrap=.{20}/)
+  expect(added.link?.url.reveal()).toMatch(
+    /^https:\/\/plenum\.example\.com\/ui\/dev\/welcome#wrap=[\w.-]{20,}&user=analyst$/,
+  )
   expect(((added.link?.expiresAt ?? 0) - Date.now()) / 3_600_000).toBeCloseTo(2, 1)
   expect(inspect(added, { depth: null })).not.toContain('#wrap')
   const token = await welcome(added)
@@ -138,6 +141,37 @@ it('invalidates the password, the sessions and the previous link when a new link
   expect(await readable(hub, await welcome(later))).toEqual(['trading'])
 })
 
+async function lockOut(name: string): Promise<void> {
+  await welcome(await change(name, EDIT))
+  for (let guess = 0; guess < 5; guess += 1) await signIn(name, 'wrong')
+  expect(await signIn(name)).toBe('refused')
+}
+
+it('ends a lockout with a new link, also after a removal', async () => {
+  await lockOut('locked')
+  await lockOut('returning')
+  expect(await readable(hub, await welcome(await change('locked', { kind: 'link' })))).toEqual(['trading'])
+  await change('returning', { kind: 'remove' })
+  expect(await readable(hub, await welcome(await change('returning', EDIT)))).toEqual(['trading'])
+})
+
+it('warns of a lockout that the token may not end, but only if Vault lists it', async () => {
+  await lockOut('stuck')
+  await change('free', EDIT)
+  const { client } = hub.target
+  const policy = (await readPolicy(client, `${own}-operator`)) ?? ''
+  const warnings = async (name: string, without: string): Promise<number> => {
+    await writePolicy(client, `no-unlock-${own}`, policy.replaceAll(without, 'none'))
+    const told: unknown[] = []
+    const { link } = await change(name, { kind: 'link' }, agreeing(told), await tokenOf(hub, `no-unlock-${own}`))
+    expect(link).toBeDefined()
+    return told.length
+  }
+  expect(await warnings('stuck', 'sys/locked-users/')).toBe(1)
+  expect(await warnings('free', 'sys/locked-users/')).toBe(0)
+  expect(await warnings('stuck', 'sys/locked-users')).toBe(0)
+})
+
 it("revokes only a removed user's sessions, in whatever case they typed their name", async () => {
   const tokens = [
     await welcome(await change('temp', EDIT)),
@@ -153,6 +187,24 @@ it("revokes only a removed user's sessions, in whatever case they typed their na
     undefined,
   ])
   await expect(change('temp', { kind: 'remove' })).rejects.toMatchObject({ code: 'people-unknown' })
+})
+
+it('lists a revoked person as revoked, if the token may read their policy', async () => {
+  await change('suspect', EDIT)
+  expect(await listed('suspect')).not.toHaveProperty('isRevoked')
+  await hub.withToken(operator, () => revoke(hub.open(), 'person:suspect', { ...agreeing(), isDrill: false }))
+  expect(await listed('suspect')).toMatchObject({ isRevoked: true })
+  await writePolicy(
+    hub.target.client,
+    `blind-${own}`,
+    `path "sys/policies/acl/${own}-person-*" { capabilities = ["deny"] }`,
+  )
+  const printed = async (token: string): Promise<string> => {
+    const env = { VAULT_TOKEN: token, HOME: join(hub.folder, 'home') }
+    return (await runPlenum(['people', 'list', '--trust'], { cwd: hub.folder, env })).stdout
+  }
+  expect(await printed(operator)).toMatch(/suspect +revoked: edit in trading/)
+  expect(await printed(await tokenOf(hub, `${own}-operator`, `blind-${own}`))).toMatch(/suspect +edit in trading/)
 })
 
 it('reports when the token may not revoke sessions', async () => {
