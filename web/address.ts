@@ -2,7 +2,7 @@
  * URLs and navigation. The URL stores the UI's state (screen, environment and filters) and never contains a secret
  * value.
  */
-import type { Entry } from './model/entry.ts'
+import type { EntryName } from '../src/features/ui/routes/action.ts'
 
 type Query = Readonly<Record<string, string | undefined>>
 
@@ -22,6 +22,9 @@ export function takeWrapped(env?: string): string | null {
   fragment.delete(name)
   return taken
 }
+
+/** The name of the user that an invite link is for. */
+export const invitedUser = (): string | null => fragment.get('user')
 
 /** The ID token from an identity provider that sends no code, or an empty string. */
 export function idToken(): string {
@@ -43,9 +46,9 @@ export function addressOf(path: string, query: Query = {}): string {
  * Returns the URL of an entry. It includes the project, because with `teams: apart` several teams may have an entry
  * with the same id.
  */
-export function entryAddress(env: string, { kind, id, catalog }: Entry): string {
+export function entryAddress(env: string, { kind, id, project }: EntryName): string {
   return addressOf(`${env}/${FOLDERS[kind]}/${id}`, {
-    project: kind === 'secret' ? undefined : catalog?.project,
+    project: kind === 'secret' ? undefined : project,
   })
 }
 

@@ -1,5 +1,4 @@
 /** Formats times, counts, commands and errors for the web UI. */
-import { shellQuote } from '../src/airflow/index.ts'
 import { plural } from '../src/base/text/plural.ts'
 
 export const MINUTE = 60_000
@@ -37,9 +36,14 @@ export function applyCommand(env: string): string {
 
 /** Converts a CLI message or hint into a sentence, with a capital letter and a final period. */
 export function sentence(text: string): string {
-  return text.replace(/^[a-z](?=[a-z]*\b(?![._]\w))/, (first) => first.toUpperCase()).replace(/(?<![.?])$/, '.')
+  return capitalized(text).replace(/(?<![.?])$/, '.')
 }
 
-export function declareCommand(env: string, { kind, id }: { readonly kind: string; readonly id: string }): string {
-  return `plenum declare ${shellQuote(`${kind}:${id}`)} -e ${env}`
+/** Leaves a name alone, such as `conn_type` or `plenum.yaml`. */
+export function capitalized(text: string): string {
+  return text.replace(/^[a-z](?=[a-z]*\b(?![._/]\w))/, (first) => first.toUpperCase())
+}
+
+export function warningText({ text, hint }: { readonly text: string; readonly hint?: string | undefined }): string {
+  return [text, ...(hint?.split('\n') ?? [])].map(sentence).join(' ')
 }

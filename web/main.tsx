@@ -2,7 +2,7 @@
 import { render } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { unquote } from '../src/airflow/python-url.ts'
-import { addressOf, FOLDERS, follow, here, mayLeave, parameter, replace } from './address.ts'
+import { FOLDERS, addressOf, follow, here, mayLeave, parameter, replace } from './address.ts'
 import { KINDS } from './model/entry.ts'
 import { Access } from './pages/access.tsx'
 import { Entries } from './pages/entries.tsx'
@@ -12,14 +12,14 @@ import { Home, OverviewLink } from './pages/home.tsx'
 import { LookupPage } from './pages/lookup.tsx'
 import { Overview } from './pages/overview.tsx'
 import { People } from './pages/people.tsx'
-import { isSsoTab, SignIn } from './pages/sign-in.tsx'
+import { SignIn, isSsoTab } from './pages/sign-in.tsx'
 import { Welcome } from './pages/welcome.tsx'
 import { Button } from './parts/controls.tsx'
 import { useAction, useRedraw, useWindowEvent } from './parts/hooks.ts'
 import { Keys } from './parts/keys.tsx'
 import { ErrorNotice } from './parts/notices.tsx'
 import { awaitPublishing } from './vault/publishing.ts'
-import { renewSessions, resumeSessions, sessions, signOut, defaultEnvironment } from './vault/session.ts'
+import { defaultEnvironment, renewSessions, resumeSessions, sessions, signOut } from './vault/session.ts'
 import { ENVIRONMENTS, site } from './vault/site.ts'
 
 function screenOf(env: string, [first = '', screen, ...rest]: readonly string[]) {
@@ -71,7 +71,7 @@ function Page() {
     const keepsFocus = wasHome.current && document.activeElement?.matches('header :not([aria-current=true])')
     wasHome.current = parts[0] === ''
     if (keepsFocus) return
-    const target = main.current?.querySelector<HTMLElement>('form.first input') ?? main.current
+    const target = main.current?.querySelector<HTMLElement>('form.first input:not([readonly])') ?? main.current
     target?.focus({ preventScroll: true })
   }, [place])
   return (

@@ -59,10 +59,10 @@ export async function visit(
   return visitor
 }
 
-const OWN_PATHS = /^(?:\/env\/\w+)?\/v1\/|^\/(?:ui|local)\//
+const OWN_PATHS = /^(?:\/env\/\w+)?\/v1\/|^\/(?:ui|api)\//
 
 const SESSION_FIELD =
-  /^(?:preferred|[\da-f]{32}|id|token|isLent|name|identity|person|role|user|machine|since|endsAt|renewAt|replaced)$/
+  /^(?:preferred|[\da-f]{32}|id|token|isLent|name|since|endsAt|renewAt|replaced)$/
 
 export class Visitor {
   readonly page: Page
@@ -93,9 +93,9 @@ export class Visitor {
     })
   }
 
-  /** The requests that read an entry's values. */
+  /** The requests for an entry's values. A change's review reads them too, on the server. */
   get reads(): string[] {
-    return this.requests.filter((one) => /^GET \S+\/data\/(?!plenum\/)/.test(one))
+    return this.requests.filter((one) => /^POST \/api\/\w+\/(?:(?:reveal|settings|compare|test) |.*"readsValues":true)/.test(one))
   }
 
   async #wait(target: Locator): Promise<void> {
@@ -212,7 +212,7 @@ export class Visitor {
   async #strayInStorage(): Promise<string[]> {
     const items = await this.page.evaluate<[string, string][]>('Object.entries(sessionStorage)')
     return items.flatMap(([key, text]) => {
-      if (key === 'plenum-outdated' && !text.includes(CANARY)) return []
+      if (key === 'plenum-invite' && !text.includes(CANARY)) return []
       if (key !== 'plenum-sessions' || text.includes(CANARY)) return `${key}: ${text}`
       return [...text.matchAll(/"([^"]+)":/g)].flatMap(([, name = '']) => (SESSION_FIELD.test(name) ? [] : name))
     })

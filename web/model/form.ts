@@ -1,11 +1,9 @@
 /** Builds the rows of an entry's form: its existing fields, plus the usual fields for its connection type. Pure. */
-import { CONNECTION_FIELDS } from '../../src/airflow/connection.ts'
-import { formOf, isSecretField } from '../../src/airflow/connection-types.ts'
 import { canGenerate, namesFormat } from '../../src/airflow/credential-fields.ts'
-import { isSensitiveName } from '../../src/airflow/sensitive-names.ts'
-import { joinFieldPath, splitFieldPath } from '../../src/hub/field-path.ts'
-import { type Entry, isDefinedInConfig } from './entry.ts'
+import { formOf, isSecretField, isSensitiveName } from '../../src/airflow/index.ts'
+import type { EntryView } from '../../src/features/ui/routes/entry.ts'
 import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
+import { joinFieldPath, splitFieldPath } from '../../src/hub/index.ts'
 
 export interface FormRow {
   readonly name: string
@@ -16,22 +14,19 @@ export interface FormRow {
   readonly isJson: boolean
   /** Whether a random string is a valid value. */
   readonly canGenerate: boolean
-  /** Whether the form offers no way to remove the field. */
-  readonly isRequired?: boolean
 }
 
-export function rowsOf(entry: Entry, type: string, names: readonly string[]): FormRow[] {
+export function rowsOf(entry: EntryView, type: string, names: readonly string[]): FormRow[] {
   const { kind, id } = entry
   if (kind !== 'connection') {
     return [...new Set(kind === 'variable' || isEnvVarEntry(entry) ? ['value', ...names] : names)].map((name) => ({
       name,
       label: isEnvVarEntry(entry) && name === 'value' ? 'Value' : splitFieldPath(name).join('.'),
       isExtra: false,
-      isSecret: kind === 'secret' || isSensitiveName(id) || entry.declared?.isFernetKey === true,
+      isSecret: kind === 'secret' || isSensitiveName(id) || entry.isFernetKey,
       isJson: false,
       canGenerate:
-        entry.declared?.isFernetKey === true ||
-        ((kind === 'secret' || isSensitiveName(id)) && !namesFormat(name === 'value' ? id : name)),
+        entry.isFernetKey || ((kind === 'secret' || isSensitiveName(id)) && !namesFormat(name === 'value' ? id : name)),
     }))
   }
   const form = formOf(type)
@@ -56,7 +51,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
       isUsual: one.isUsual && !names.includes('extra'),
     })),
   ]
-  const offersMore = !isDefinedInConfig(entry) && !isUri(names)
+  const offersMore = !entry.isDefined && !isUri(names)
   const ordered = known
     .filter(({ name, isUsual }) => names.includes(name) || (offersMore && isUsual))
     .map(({ name }) => name)
@@ -78,8 +73,4 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
 /** Returns whether a connection is stored as a URI, in which case it cannot have other fields. */
 export function isUri(names: readonly string[]): boolean {
   return names.includes('uri') || names.includes('conn_uri')
-}
-
-export function isConnectionField(name: string): boolean {
-  return CONNECTION_FIELDS.some((one) => one === splitFieldPath(name)[0])
 }

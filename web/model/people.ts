@@ -1,18 +1,12 @@
-/** An access change requested on the People screen, and the equivalent CLI command. Pure. */
+/** The command for an access change that was requested on the People screen. Pure. */
 import { shellQuote } from '../../src/airflow/index.ts'
-import type { AccessChange } from '../../src/core/people/grants.ts'
-import type { PersonChange } from '../../src/core/people/person.ts'
-
-export type PeopleRequest = { readonly name: string } & (
-  | { readonly of: 'person'; readonly change: PersonChange; readonly validHours?: number | undefined }
-  | { readonly of: 'group'; readonly change: AccessChange; readonly mount: string | undefined }
-)
+import type { Grantee } from '../../src/features/ui/routes/people.ts'
 
 /**
  * Returns the `plenum people` command that makes the requested change. `url` is the web UI's URL. Pass undefined if
  * other users cannot reach the web UI.
  */
-export function commandOf(env: string, request: PeopleRequest, url: string | undefined): string {
+export function commandOf(env: string, request: Grantee, url: string | undefined): string {
   const { name, change } = request
   const options = [
     ...(request.of === 'group' ? ['--group', ...(request.mount ? ['--oidc-mount', request.mount] : [])] : []),

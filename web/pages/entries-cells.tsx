@@ -1,19 +1,15 @@
 /** Renders the cells of one row in the entry list. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
-import { isForAirflow } from '../../src/hub/env-vars.ts'
 import { entryAddress } from '../address.ts'
-import { editedIn, nameOf } from '../model/entry.ts'
-import type { DagUsage } from '../model/published.ts'
-import { usageCaveats } from '../model/usage.ts'
+import { sentence } from '../format.ts'
+import { kindOf, sharingText, shortTitleOf } from '../model/entry.ts'
 import { Age } from '../parts/notices.tsx'
-import { attentionTo, type Item } from '../vault/inventory.ts'
 import { isRequestFailure } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
-import { type Column, detailsOf, issuesOf, type Row, sharingText } from './entries-rows.ts'
-import { envNameOf, ownEnvVar } from '../../src/hub/env-var-entry.ts'
+import { type Column, type Item, type Row, isHidden, issuesOf, usageOf } from './entries-rows.ts'
 
-const KIND_NAMES = { connection: 'connection', variable: 'variable', secret: 'service secret' }
-const SOURCES = { here: 'Vault', both: 'both', 'plenum.yaml': 'plenum.yaml' }
+/** A name that does not fit is cut in the middle, because similar names often differ only at the end. See entries.css. */
+const KEPT_END = 8
 
 interface CellsProps {
   readonly row: Row
@@ -27,19 +23,20 @@ interface CellsProps {
 }
 
 export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: CellsProps) {
-  const { entry, items, variable: pointer } = row
-  const variable = pointer ?? (entry.declared && ownEnvVar(entry.declared))
-  const name = pointer?.name ?? envNameOf(entry)
+  const { entry, items, pointer } = row
+  const variable = pointer ?? (entry.envVar === undefined ? undefined : entry.variables?.[0])
+  const name = pointer?.name ?? entry.envVar
   const own = items.find((one) => one.env === env)
-  const hasFailed = columns.some((column) => column.env === env && column.error !== undefined)
-  const item = hasFailed ? undefined : own
-  const { summary, by, rotation, usage }: Partial<ReturnType<typeof detailsOf>> = item
-    ? detailsOf(item, Date.now())
-    : {}
-  const origin = pointer && (envNameOf(entry) ?? `${pointer.field} of ${nameOf(entry)}`)
+  const column = columns.find((one) => one.env === env)
+  const item = column?.error === undefined ? own : undefined
+  const { rotation, state, written, sharedBy, source } = item?.entry ?? {}
+  const summary = pointer ? undefined : item?.entry.connection
+  const by = state === 'there' ? written?.by : undefined
+  const origin = pointer && (entry.envVar ?? `${pointer.field} of ${shortTitleOf(entry)}`)
   const host = origin ?? (summary?.host && `${summary.host}${summary.port === undefined ? '' : `:${summary.port}`}`)
   const sharing = sharingText(item?.entry ?? entry)
-  const issues = showsIssues ? issuesOf(row) : []
+  const issues = showsIssues ? issuesOf(row).map((one) => ({ ...one, text: `${one.env}: ${one.text}` })) : []
+  const title = name ?? shortTitleOf(entry)
   return (
     <>
       <span role="rowheader" class="name">
@@ -50,8 +47,14 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           disabled={!onSelect}
           onChange={onSelect}
         />
-        <a data-row href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)} title={name ?? entry.id}>
-          {name ?? nameOf(entry)}
+        <a
+          data-row
+          href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)}
+          title={name ?? entry.id}
+         
+        >
+          {title.length > KEPT_END && <span>{title.slice(0, -KEPT_END)}</span>}
+          {title.slice(-KEPT_END)}
         </a>
         {sharing && (
           <span class="tag" title={sharing}>
@@ -63,14 +66,14 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
             setting
           </span>
         )}
-        {name && items.every((one) => !one.entry.declared) && (
+        {name && items.every((one) => !one.entry.isDeclared) && (
           <span class="tag" title="Programs do not get it, because plenum.yaml does not list it">
             unlisted
           </span>
         )}
       </span>
       <span role="cell" class={summary?.type ? 'type' : 'type quiet'} title={summary?.type}>
-        {name ? 'env variable' : (summary?.type ?? KIND_NAMES[entry.kind])}
+        {name ? 'env variable' : (summary?.type ?? kindOf(entry))}
       </span>
       {showsIssues ? (
         <span role="cell" class={`issue ${issues[0]?.tone}`} title={issues.map(({ text }) => text).join('\n')}>
@@ -82,34 +85,34 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
             {host}
           </span>
           <Usage
-            item={(variable ? isForAirflow(variable) : entry.kind !== 'secret') ? item : undefined}
-            usage={usage}
+            item={(variable ? variable.isForAirflow : entry.kind !== 'secret') ? item : undefined}
+            caveats={column?.value?.caveats[entry.kind] ?? []}
           />
           <span role="cell" class={`rotation ${rotation ? (rotation.tone ?? '') : 'quiet'}`} title={rotation?.detail}>
-            {rotation?.text ?? (item?.entry.declared?.rotate && 'unknown')}
+            {rotation?.text}
           </span>
           <span role="cell" class="source">
-            {item && (item.entry.sharedBy ?? SOURCES[editedIn(item.entry)])}
+            {sharedBy ?? source}
           </span>
           <span role="cell" class="by" title={by}>
             {by}
           </span>
         </>
       )}
-      {columns.map((column) => (
-        <span role="cell" class="when" key={column.env}>
-          {stateOf(row, column)}
+      {columns.map((one) => (
+        <span role="cell" class="when" key={one.env}>
+          {stateOf(row, one)}
         </span>
       ))}
     </>
   )
 }
 
-function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | undefined }) {
+function Usage({ item, caveats }: { item: Item | undefined; caveats: readonly string[] }) {
   if (item === undefined) return <span role="cell" class="usage" />
+  const usage = usageOf(item)
   const { dags = [], possible = [], files = [], dagCount = 0, possibleCount = 0 } = usage ?? {}
   const names = [...dags, ...possible.map((dag) => `${dag} (possibly)`), ...files]
-  const caveats = usageCaveats(item.entry.kind, item.indexed)
   const count =
     names.length === 0 && caveats.length > 0
       ? 'none found'
@@ -134,17 +137,14 @@ function stateOf(row: Row, { env, value, error }: Column) {
   if (!sessions.has(env)) return null
   if (error !== undefined)
     return isRequestFailure(error, 'denied') ? 'no access' : isRequestFailure(error, 'absent') ? 'none' : 'no response'
-  const item = items.find((one) => one.env === env)
-  const isAwaited = value?.isPreview ? !item || item.lacks === 'history' : item?.lacks === 'history' && !item.indexed
-  if (value === undefined || isAwaited) return <i class="bar" />
-  const issue = item && attentionTo(item)
-  if (item ? item.lacks === 'right' && !issue : value.hidden.has(project)) return 'no access'
-  if (!item && !value.isWhole) return 'unknown'
-  const history = item?.history
-  const text = issue?.label ?? (item?.lacks === 'history' ? 'unchecked' : (history?.state ?? 'none'))
+  if (value === undefined) return <i class="bar" />
+  const entry = items.find((one) => one.env === env)?.entry
+  if (!entry && isHidden(value, project)) return 'no access'
+  if (!entry && !value.isWhole) return 'unknown'
+  const { issue, state = 'none', written } = entry ?? {}
   return (
-    <a tabIndex={-1} class={issue?.tone} title={issue?.text} href={entryAddress(env, row.entry)}>
-      {history && text === 'there' ? <Age of={history} /> : text}
+    <a tabIndex={-1} class={issue?.tone} title={issue && sentence(issue.text)} href={entryAddress(env, row.entry)}>
+      {issue?.label ?? (written && state === 'there' ? <Age of={written} /> : state)}
     </a>
   )
 }

@@ -1,86 +1,58 @@
-/** Builds the rows of the entry list by merging the inventories of all environments, and searches and filters them. */
-import type { EnvVar } from '../../src/hub/hub.ts'
-import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS, kindOf, titleOf } from '../model/entry.ts'
-import { dagsOf, nextRotation, summaryOf } from '../model/published.ts'
+/** Builds the rows of the entry list by merging the lists of all environments, and searches and filters them. */
+import type { ListedEntry } from '../../src/features/ui/routes/describe.ts'
+import { DAY, sentence } from '../format.ts'
+import { KINDS, kindOf, sharingText, titleOf } from '../model/entry.ts'
 import type { Loaded } from '../parts/hooks.ts'
-import { attentionTo, type Inventory, isOriginal, type Item } from '../vault/inventory.ts'
-import { DAY } from '../format.ts'
-import { envNameOf } from '../../src/hub/env-var-entry.ts'
-
+import type { Inventory } from '../vault/listing.ts'
 export const OLD_DAYS = 180
 
 export interface Column extends Loaded<Inventory | undefined> {
   readonly env: string
 }
 
-export interface Row {
+type Variable = NonNullable<ListedEntry['variables']>[number]
+
+export interface Item {
+  readonly env: string
+  readonly entry: ListedEntry
+  /** Set in the row of an environment variable that points to `entry`. */
+  readonly pointer?: Variable
+}
+
+export interface Row extends Omit<Item, 'env'> {
   readonly key: string
-  readonly entry: Entry
   readonly project: string
+  readonly owner: string | undefined
   readonly items: Item[]
-  /** Set for the row of an environment variable that points to `entry`. */
-  readonly variable?: EnvVar
   /** The detail that matched the search, such as a host or a DAG. Not set if the name, type or project matched. */
   readonly match?: string
 }
 
 export function rowsOf(columns: readonly Column[]): Row[] {
   const rows = new Map<string, Row>()
-  for (const item of columns.flatMap(({ value }) => value?.items.filter(isShown) ?? [])) {
-    const { entry } = item
-    const { kind, id, catalog } = entry
-    const project = catalog?.project ?? ''
-    const variable = envNameOf(entry)
-    const common = `${variable === undefined ? KINDS.indexOf(kind) : `1~ ${variable}`} ${id}${entry.sharedBy === undefined ? '' : ' (shared)'}`
-    // With `teams: apart`, several teams may have an entry with the same id.
-    const isOther = catalog && hasOwnFolder(catalog, kind) && (rows.get(common)?.project ?? project) !== project
-    const key = isOther ? `${common} ${project}` : common
-    const row = rows.get(key) ?? { key, entry, project, items: [] }
-    row.items.push(item)
-    rows.set(key, row)
+  for (const { env, value } of columns) {
+    const owners = new Map(value?.projects.map(({ name, owner }) => [name, owner]))
+    for (const entry of value?.entries ?? []) {
+      const { kind, id, envVar, project = '', variables = [] } = entry
+      const add = (order: string, item: Item) => {
+        // With `teams: apart`, several teams may have an entry with the same id.
+        const key = `${order} ${id} ${value?.isApart ? project : ''}`
+        const row = rows.get(key) ?? { ...item, key, project, owner: owners.get(project), items: [] }
+        row.items.push(item)
+        rows.set(key, row)
+      }
+      // Environment variables are sorted between Airflow's variables and the service secrets.
+      add(envVar === undefined ? String(KINDS.indexOf(kind)) : `1~ ${envVar}`, { env, entry })
+      for (const pointer of variables.slice(envVar === undefined ? 0 : 1))
+        add(`1~ ${pointer.name}`, { env, entry, pointer })
+    }
   }
-  return inListOrder([...rows.values()])
-}
-
-export function inListOrder(rows: Row[]): Row[] {
-  return rows.sort((a, b) =>
+  return [...rows.values()].sort((a, b) =>
     (a.project === b.project ? a.key < b.key : (a.project || '~') < (b.project || '~')) ? -1 : 1,
   )
 }
 
-/**
- * Returns whether to show the item in the list. This filters out undeclared entries that no longer exist but still
- * appear in a project's index or change list.
- */
-function isShown(item: Item): boolean {
-  if (item.entry.sharedBy !== undefined) return item.history ? item.history.state === 'there' : item.lacks !== undefined
-  return isOriginal(item) && (item.entry.declared ?? item.history ?? item.lacks) !== undefined
-}
-
-export function isKnown({ lacks }: Item): boolean {
-  return lacks !== 'history' && lacks !== 'right'
-}
-
-/** Returns the details that the list shows for an entry in one environment, other than its age. */
-export function detailsOf(item: Item, now: number) {
-  const { entry, history, indexed, whole = item } = item
-  const version = history?.origin ?? history
-  return {
-    // Show the type, host and port only if the entry's current version is known. Otherwise they would come from
-    // plenum.yaml, which may not match Vault.
-    summary: isKnown(item) && !item.whole ? summaryOf(entry, history, indexed?.row) : undefined,
-    by: history?.state === 'there' ? version?.by : undefined,
-    rotation: isKnown(item) ? nextRotation(whole.indexed?.row, whole.history, now) : undefined,
-    usage: dagsOf(indexed),
-  }
-}
-
-/** Returns the "Shared by" or "Shared with" label, or undefined if the entry is not shared. */
-export function sharingText({ sharedBy, declared }: Entry): string | undefined {
-  if (sharedBy !== undefined) return `Shared by ${sharedBy || 'another project'}`
-  const teams = declared?.sharedWith ?? []
-  return teams.length === 0 ? undefined : `Shared with ${teams === 'all' ? 'all teams' : teams.join(', ')}`
-}
+export const usageOf = ({ entry, pointer }: Item): ListedEntry['usage'] => (pointer ?? entry).usage
 
 interface Searchable {
   /** The row's main searchable text, in lowercase. It comes from the columns that stay visible in a narrow window. */
@@ -95,16 +67,17 @@ const searchables = new WeakMap<Row, Searchable>()
 function searchableOf(row: Row): Searchable {
   const known = searchables.get(row)
   if (known !== undefined) return known
-  const { entry, project, items, variable } = row
-  const own = variable ? [variable.name, 'environment variable'] : [titleOf(entry), kindOf(entry)]
-  const evident = [...own, project, entry.catalog?.owner, sharingText(entry)]
+  const { entry, project, owner, items, pointer } = row
+  const own = pointer ? [pointer.name, 'environment variable'] : [titleOf(entry), kindOf(entry)]
+  const evident = [...own, project, owner, sharingText(entry)]
   const details: [string, string][] = []
   for (const item of items) {
-    const { summary, by = '', usage } = detailsOf(item, 0)
-    evident.push(isKnown(item) || variable ? summary?.type : declaredType(item.entry))
-    details.push([summary?.host?.toLowerCase() ?? '', 'host'], [by.toLowerCase(), `changed by ${by}`])
-    for (const dag of [...(usage?.dags ?? []), ...(usage?.possible ?? [])])
-      details.push([dag.toLowerCase(), `DAG ${dag}`])
+    const { connection, written: { by } = { by: '' } } = item.entry
+    const { type, host = '' } = (pointer ? undefined : connection) ?? {}
+    evident.push(type)
+    details.push([host.toLowerCase(), 'host'], [by.toLowerCase(), `changed by ${by}`])
+    const { dags = [], possible = [] } = usageOf(item) ?? {}
+    for (const dag of [...dags, ...possible]) details.push([dag.toLowerCase(), `DAG ${dag}`])
   }
   const searchable = { evident: evident.join(' ').toLowerCase(), details }
   searchables.set(row, searchable)
@@ -129,24 +102,27 @@ export function search(rows: readonly Row[], query: string): readonly Row[] {
   return found.sort(({ match: a = '' }, { match: b = '' }) => Number(a > b) - Number(a < b))
 }
 
-/** Returns a row's issues in all environments, most severe first. */
-export function issuesOf({ items }: Row): (Pick<Attention, 'tone' | 'text'> & { readonly env: string })[] {
-  const issues = items.flatMap((item) => {
-    // The row of the variable's entry has the issues.
-    if (item.whole) return []
-    const { tone, detail } = (isKnown(item) && nextRotation(item.indexed?.row, item.history, Date.now())) || {}
-    const rotation = tone === 'warn' || tone === 'bad' ? { tone, text: `In ${item.env}: ${detail}` } : []
-    return [attentionTo(item) ?? [], rotation].flat().map((issue) => ({ ...issue, env: item.env }))
+export interface Issue extends Item {
+  readonly tone: 'warn' | 'bad'
+  readonly text: string
+}
+
+/** Returns a row's issues in all environments, most severe first. A pointer leaves them to the row of its entry. */
+export function issuesOf({ items, pointer }: Pick<Row, 'items' | 'pointer'>): Issue[] {
+  const issues = (pointer ? [] : items).flatMap((item) => {
+    const { issue, rotation: { tone, detail = '' } = {} } = item.entry
+    const all = [issue ?? [], tone === 'warn' || tone === 'bad' ? { tone, text: detail } : []].flat()
+    return all.map((one) => ({ ...item, tone: one.tone, text: sentence(one.text) }))
   })
   return issues.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))
 }
 
-function isDeleted({ history }: Item): boolean {
-  return history !== undefined && history.state !== 'there'
+function isDeleted({ entry: { state } }: Item): boolean {
+  return state === 'deleted' || state === 'destroyed'
 }
 
-function isOld({ history }: Item): boolean {
-  return history?.state === 'there' && (history.origin ?? history).at < Date.now() - OLD_DAYS * DAY
+function isOld({ entry: { state, written } }: Item): boolean {
+  return state === 'there' && written !== undefined && written.at < Date.now() - OLD_DAYS * DAY
 }
 
 /**
@@ -155,9 +131,14 @@ function isOld({ history }: Item): boolean {
  */
 export function filtered(rows: readonly Row[]): Record<'' | 'issues' | 'old' | 'deleted', readonly Row[]> {
   return {
-    '': rows.filter(({ items }) => items.some((item) => item.entry.declared || !isDeleted(item))),
+    '': rows.filter(({ items }) => items.some((item) => item.entry.isDeclared || !isDeleted(item))),
     issues: rows.filter((row) => issuesOf(row).length > 0),
     old: rows.filter(({ items }) => items.some(isOld)),
     deleted: rows.filter(({ items }) => items.some(isDeleted)),
   }
+}
+
+/** Whether the user cannot tell what the project has in this environment. */
+export function isHidden({ hidesProjects, projects }: Inventory, project: string): boolean {
+  return hidesProjects && !projects.some(({ name }) => name === project)
 }

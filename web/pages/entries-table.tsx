@@ -3,15 +3,14 @@
  * rendered.
  */
 import { useMemo, useRef } from 'preact/hooks'
-import { nameOf } from '../model/entry.ts'
+import { sharingText, shortTitleOf } from '../model/entry.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
-import { Pending, Tag } from '../parts/notices.tsx'
+import { Tag } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
 import { sessions } from '../vault/session.ts'
 import { Cells } from './entries-cells.tsx'
-import { useCompletion } from './entries-loading.ts'
 import { rememberPosition, useRestoredPosition } from './entries-position.ts'
-import { type Column, type Row, sharingText } from './entries-rows.ts'
+import type { Column, Row } from './entries-rows.ts'
 
 const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', source: 'Source', by: 'Changed by' }
 
@@ -29,21 +28,15 @@ interface TableProps {
   /** The environment whose details are shown. */
   readonly env: string
   readonly showsIssues: boolean
-  /**
-   * The rows to load versions for. Set while a filter is active, because the filter also needs the versions of
-   * off-screen rows. If undefined, versions are loaded only for the visible rows.
-   */
-  readonly needed: readonly Row[] | undefined
   readonly selected: ReadonlySet<string>
   readonly isSelectable: (row: Row) => boolean
   readonly onSelect: (key: string) => void
-  readonly onFetched: () => void
 }
 
 const groupOf = (row: Row | undefined) => row && `${row.project} ${row.match ?? ''}`
 
 export function EntriesTable(props: TableProps) {
-  const { columns, rows, env, showsIssues, needed, selected, isSelectable, onSelect, onFetched } = props
+  const { columns, rows, env, showsIssues, selected, isSelectable, onSelect } = props
   const lines = useMemo(
     () =>
       rows.flatMap((row, index) =>
@@ -56,8 +49,11 @@ export function EntriesTable(props: TableProps) {
   longest.current = useMemo(
     () =>
       rows.reduce(
-        (max, { entry, variable }) =>
-          Math.max(max, (variable?.name ?? nameOf(entry)).length + (variable || sharingText(entry) ? TAG_WIDTH : 0)),
+        (max, { entry, pointer }) =>
+          Math.max(
+            max,
+            (pointer?.name ?? shortTitleOf(entry)).length + (pointer || sharingText(entry) ? TAG_WIDTH : 0),
+          ),
         longest.current,
       ),
     [rows],
@@ -73,67 +69,62 @@ export function EntriesTable(props: TableProps) {
     Math.min(lines.length - count, Math.floor((scrollY - (frame.current?.offsetTop ?? 0)) / height) - MARGIN),
   )
   const near = lines.slice(first, first + count)
-  const error = useCompletion(needed ?? near.flatMap(({ row, isHead }) => (isHead ? [] : row)), onFetched)
   return (
-    <>
-      <Pending of={{ value: rows, error }} />
-      <div
-        ref={frame}
-        class="entries"
-        data-environments={Math.min(columns.length, 4)}
-        onClick={rememberPosition}
-        role="table"
-        aria-label="Entries"
-        aria-rowcount={lines.length + 1}
-        style={{ '--columns': columns.length, '--longest': longest.current }}
-      >
-        <div role="row" class="head" aria-rowindex={1} data-details={columns.length > 1 ? `In ${env}` : undefined}>
-          <span role="columnheader" class="name">
-            Name
+    <div
+      ref={frame}
+      class="entries"
+      data-environments={Math.min(columns.length, 4)}
+      onClick={rememberPosition}
+      role="table"
+      aria-label="Entries"
+      aria-rowcount={lines.length + 1}
+      style={{ '--columns': columns.length, '--longest': longest.current }}
+    >
+      <div role="row" class="head" aria-rowindex={1} data-details={columns.length > 1 ? `In ${env}` : undefined}>
+        <span role="columnheader" class="name">
+          Name
+        </span>
+        <span role="columnheader" class="type">
+          Type
+        </span>
+        {Object.entries(showsIssues ? { issue: 'Issue' } : DETAILS).map(([name, title]) => (
+          <span role="columnheader" class={name} key={name}>
+            {title}
           </span>
-          <span role="columnheader" class="type">
-            Type
+        ))}
+        {columns.map(({ env: name }) => (
+          <span role="columnheader" class="when" key={name}>
+            {!sessions.has(name) && <SignInLink env={name} />}
+            <span class="unseen">Last change in </span>
+            <Tag env={name} />
           </span>
-          {Object.entries(showsIssues ? { issue: 'Issue' } : DETAILS).map(([name, title]) => (
-            <span role="columnheader" class={name} key={name}>
-              {title}
-            </span>
-          ))}
-          {columns.map(({ env: name }) => (
-            <span role="columnheader" class="when" key={name}>
-              {!sessions.has(name) && <SignInLink env={name} />}
-              <span class="unseen">Last change in </span>
-              <Tag env={name} />
-            </span>
-          ))}
-        </div>
-        <div role="rowgroup" style={{ paddingTop: `${first * height}px`, height: `${lines.length * height}px` }}>
-          {near.map(({ row, isHead }, index) => (
-            <div
-              role="row"
-              key={isHead ? groupOf(row) : row.key}
-              class={isHead ? 'group' : undefined}
-              aria-rowindex={first + index + 2}
-            >
-              {isHead ? (
-                <span role="rowheader">
-                  <b>{row.project || 'No project'}</b>{' '}
-                  {row.match ? `Search matches: ${row.match}` : row.entry.catalog?.owner}
-                </span>
-              ) : (
-                <Cells
-                  row={row}
-                  columns={columns}
-                  env={env}
-                  showsIssues={showsIssues}
-                  isSelected={selected.has(row.key)}
-                  onSelect={isSelectable(row) ? () => onSelect(row.key) : undefined}
-                />
-              )}
-            </div>
-          ))}
-        </div>
+        ))}
       </div>
-    </>
+      <div role="rowgroup" style={{ paddingTop: `${first * height}px`, height: `${lines.length * height}px` }}>
+        {near.map(({ row, isHead }, index) => (
+          <div
+            role="row"
+            key={isHead ? groupOf(row) : row.key}
+            class={isHead ? 'group' : undefined}
+            aria-rowindex={first + index + 2}
+          >
+            {isHead ? (
+              <span role="rowheader">
+                <b>{row.project || 'No project'}</b> {row.match ? `Search matches: ${row.match}` : row.owner}
+              </span>
+            ) : (
+              <Cells
+                row={row}
+                columns={columns}
+                env={env}
+                showsIssues={showsIssues}
+                isSelected={selected.has(row.key)}
+                onSelect={isSelectable(row) ? () => onSelect(row.key) : undefined}
+              />
+            )}
+          </div>
+        ))}
+      </div>
+    </div>
   )
 }

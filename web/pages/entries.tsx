@@ -2,32 +2,30 @@
  * The Entries screen: all entries of the hub in one table, with a column for each environment. It never reads a value.
  */
 import { useMemo, useState } from 'preact/hooks'
-import { mapBounded } from '../../src/base/concurrency/index.ts'
+import type { EntryChange } from '../../src/features/ui/routes/change.ts'
+import type { Reviewed } from '../../src/features/ui/routes/reviewed.ts'
 import { addressOf, parameter, setParameter } from '../address.ts'
-import { Button, Choice, Search, Select } from '../parts/controls.tsx'
-import { useAction, useRedraw, useTitle } from '../parts/hooks.ts'
-import { Command, Notice, Pending, Tag, ErrorNotice } from '../parts/notices.tsx'
-import { Review } from '../parts/review.tsx'
-import { counterpart, type EntrySnapshot } from '../vault/catalogs.ts'
-import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
-import { defaultEnvironment, sessions, signedIn } from '../vault/session.ts'
-import { ENVIRONMENTS } from '../vault/site.ts'
-import { prepareCopy, prepareDelete, prepareUndelete, type Write } from '../vault/writes.ts'
 import { applyCommand, entryCount } from '../format.ts'
-import { useColumns, useRefresh } from './entries-loading.ts'
-import { filtered, OLD_DAYS, type Row, rowsOf, search } from './entries-rows.ts'
-import { Ages, Gaps } from './entries-status.tsx'
+import { entryName } from '../model/entry.ts'
+import { Button, Choice, Search, Select } from '../parts/controls.tsx'
+import { useTitle } from '../parts/hooks.ts'
+import { Command, Notice, Pending, Tag } from '../parts/notices.tsx'
+import { Review } from '../parts/review.tsx'
+import { defaultEnvironment, sessions, signedIn, tokenFor } from '../vault/session.ts'
+import { ENVIRONMENTS } from '../vault/site.ts'
+import { useColumns } from './entries-loading.ts'
+import { OLD_DAYS, type Row, filtered, rowsOf, search } from './entries-rows.ts'
+import { Ages, ListNotices } from './entries-status.tsx'
 import { EntriesTable } from './entries-table.tsx'
-import { withEnvVarRows } from './entries-variables.ts'
 import { NewEntry } from './new-entry.tsx'
 import { Paste } from './paste.tsx'
 
 interface Batch {
-  readonly verb: 'Save' | 'Delete' | 'Undelete'
-  readonly writes: readonly Write[]
+  readonly env: string
+  readonly change: EntryChange
 }
 
-const PAST = { Save: 'saved', Delete: 'deleted', Undelete: 'undeleted' }
+const PAST = { save: 'saved', paste: 'saved', copy: 'saved', remove: 'deleted', restore: 'undeleted' }
 
 const FILTERS = [
   ['', 'All'],
@@ -38,40 +36,49 @@ const FILTERS = [
 
 export function Entries() {
   useTitle('Entries')
-  const [done, setDone] = useState<Batch>()
+  const [done, setDone] = useState<Batch & { readonly saved: readonly Reviewed[] }>()
   const { columns, isLoading, reload } = useColumns()
-  const { refresh, progress, error } = useRefresh(reload)
-  const [fetchCount, onFetched] = useRedraw()
-  const all = useMemo(() => withEnvVarRows(rowsOf(columns)), [fetchCount, ...columns.map(({ value }) => value)])
+  const all = useMemo(
+    () => rowsOf(columns),
+    columns.map(({ value }) => value),
+  )
   const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
   const find = parameter('find')
   const show = FILTERS.find(([name]) => name === parameter('show'))?.[0] ?? ''
   const found = useMemo(() => search(all, find), [all, find])
   const views = useMemo(() => filtered(found), [found])
   const rows = views[show]
-  const lacks = (what: string) => found.some(({ items }) => items.some((item) => item.lacks === what))
-  const isPartial =
-    lacks('history') ||
-    columns.some((column) => sessions.has(column.env) && (column.error ?? column.value?.isPreview ?? true))
-  const mayHaveMore = (name: string) =>
-    name !== '' && (isPartial || (name === 'issues' && (lacks('names') || lacks('copies') || lacks('right'))))
+  const isPartial = columns.some(({ env: one, value, error }) => sessions.has(one) && (error !== undefined || !value))
 
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set())
   const [dialog, setDialog] = useState<'new' | 'paste'>()
   const [review, setReview] = useState<Batch>()
   const places = new Map(columns.flatMap(({ env, value }) => (value ? [[env, value] as const] : [])))
-  const writable = new Map([...places].filter(([, one]) => one.writable.length > 0))
-  const mayWrite = (where: string, { entry: { catalog, sharedBy } }: Row) =>
-    sharedBy === undefined &&
-    writable.get(where)?.writable.some(({ project }) => catalog === undefined || project === catalog.project) === true
-  const finish = ({ verb, writes }: Batch, written: readonly Write[]) => {
+  const writable = new Map(
+    [...places].flatMap(([one, { projects }]) => {
+      const open = projects.filter(({ newIds }) => newIds !== undefined)
+      return open.length === 0 ? [] : [[one, open] as const]
+    }),
+  )
+  const mayWrite = (where: string, { entry: { sharedBy }, project }: Row) =>
+    sharedBy === undefined && writable.get(where)?.some(({ name }) => project === '' || name === project) === true
+  // A search for a project, or one that finds a single project's entries, chooses the project for new ones.
+  const shownProjects = new Set(find ? rows.map(({ project }) => project) : [])
+  const named = writable.get(env)?.find(({ name }) => find.toLowerCase().split(' ').includes(name.toLowerCase()))
+  const project = named?.name ?? (shownProjects.size === 1 ? [...shownProjects][0] : undefined)
+  const destinations = { places: writable, shown: { env, project } }
+  const finish = (batch: Batch, saved: readonly Reviewed[], isComplete: boolean) => {
     setReview(undefined)
-    if (written.length === 0) return
-    setDone({ verb, writes: written })
+    if (saved.length === 0) return
+    setDone({ ...batch, saved })
     reload()
-    if (written.length < writes.filter(({ steps }) => steps.length > 0).length) return
+    if (!isComplete) return
     setDialog(undefined)
     setSelected(new Set())
+  }
+  const undo = ({ env: where, saved }: NonNullable<typeof done>) => {
+    const entries = saved.map((one) => ({ ...entryName(one), version: one.version ?? 0 }))
+    setReview({ env: where, change: { action: 'restore', entries } })
   }
   return (
     <>
@@ -88,7 +95,7 @@ export function Entries() {
               {title}{' '}
               <small>
                 {views[name].length}
-                {mayHaveMore(name) && '+'}
+                {isPartial && name !== '' && '+'}
               </small>
             </>,
           ])}
@@ -108,22 +115,14 @@ export function Entries() {
             <Pending key={column.env} of={column} />
           ),
       )}
-      {[...places].map(([one, inventory]) => (
-        <Gaps key={one} env={one} inventory={inventory} />
-      ))}
-      <ErrorNotice error={error} />
+      <ListNotices columns={columns} />
       {done && (
         <Notice>
           <span>
-            You {PAST[done.verb]} {entryCount(done.writes.length)}.
+            You {PAST[done.change.action]} {entryCount(done.saved.length)}.
           </span>
-          {done.verb === 'Delete' && (
-            <Button
-              look="link"
-              onClick={() =>
-                setReview({ verb: 'Undelete', writes: done.writes.map(({ seen }) => prepareUndelete(seen)) })
-              }
-            >
+          {done.change.action === 'remove' && (
+            <Button look="link" onClick={() => undo(done)}>
               Undo
             </Button>
           )}
@@ -152,18 +151,8 @@ export function Entries() {
             <Tag env={env} />
           )}
           <div class="actions">
-            {progress ? (
-              <span role="status">
-                Checked {progress.done} of {progress.total}
-              </span>
-            ) : (
-              <Ages columns={columns} rows={found} env={env} />
-            )}
-            <Button
-              look="link"
-              isBusy={isLoading || progress !== undefined}
-              onClick={() => isLoading || refresh(found)}
-            >
+            <Ages columns={columns} env={env} />
+            <Button look="link" isBusy={isLoading} onClick={() => isLoading || reload(true)}>
               Refresh
             </Button>
           </div>
@@ -174,10 +163,8 @@ export function Entries() {
         rows={rows}
         env={env}
         showsIssues={show === 'issues'}
-        needed={show === '' ? undefined : found}
         selected={selected}
-        isSelectable={(row) => !row.variable && ENVIRONMENTS.some((one) => mayWrite(one, row))}
-        onFetched={onFetched}
+        isSelectable={(row) => !row.pointer && ENVIRONMENTS.some((one) => mayWrite(one, row))}
         onSelect={(key) =>
           setSelected(new Set(selected.has(key) ? [...selected].filter((one) => one !== key) : [...selected, key]))
         }
@@ -187,7 +174,7 @@ export function Entries() {
           <h2>
             {all.length === 0
               ? `No entries in ${env} yet`
-              : `No matching entries${isPartial || mayHaveMore(show) ? ' among those checked' : ''}`}
+              : `No matching entries${isPartial ? ' among those checked' : ''}`}
           </h2>
           {all.length === 0 && writable.size > 0 && (
             <>
@@ -198,21 +185,21 @@ export function Entries() {
           {find && <a href={addressOf(`${env}/look-up/connection/${find.trim()}`)}>Look up {find} as Airflow does</a>}
         </div>
       )}
-      {columns.some(({ value }) => value?.isWhole === false && !value.isPreview) && (
+      {columns.some(({ value }) => value?.isWhole === false) && (
         <p class="quiet">
           You do not have permission to list the folders that all projects share. This list therefore omits undeclared
           entries added outside Plenum since the last apply. Use the Lookup screen to find them.
         </p>
       )}
-      {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}
+      {dialog === 'new' && <NewEntry {...destinations} onClose={() => setDialog(undefined)} />}
       {dialog === 'paste' && (
         <Paste
-          places={writable}
+          {...destinations}
           onClose={() => setDialog(undefined)}
-          onReview={(writes) => setReview({ verb: 'Save', writes })}
+          onReview={(where, change) => setReview({ env: where, change })}
         />
       )}
-      {review && <Review {...review} onClose={(written) => finish(review, written)} />}
+      {review && <Review {...review} onClose={(...result) => finish(review, ...result)} />}
     </>
   )
 }
@@ -231,20 +218,12 @@ function Selection({
   onClear: () => void
 }) {
   const [env, setEnv] = useState(initial)
-  const { run, error, isBusy } = useAction()
   const isWritable = (where: string) => rows.every((row) => mayWrite(where, row))
-  const prepare = (verb: Batch['verb'], writeOf: (seen: EntrySnapshot) => Write | Promise<Write>) =>
-    run(async () =>
-      onReview({
-        verb,
-        writes: await mapBounded(rows, MAX_PARALLEL_REQUESTS, async ({ entry }) =>
-          writeOf(await counterpart(env, entry)),
-        ),
-      }),
-    )
+  const entries = rows.map(({ entry }) => entryName(entry))
+  const copyTo = (to: string) =>
+    onReview({ env: to, change: { action: 'copy', entries, from: env, token: tokenFor(env), shareSecrets: false } })
   return (
     <div class="tools foot">
-      <ErrorNotice error={error} />
       <span>{rows.length} selected in</span>
       <Select label="Environment" value={env} options={signedIn()} onChange={setEnv} />
       <div class="actions">
@@ -253,15 +232,13 @@ function Selection({
           (to) =>
             to !== env &&
             isWritable(to) && (
-              <Button key={to} isBusy={isBusy} onClick={() => prepare('Save', (seen) => prepareCopy(seen, to))}>
+              <Button key={to} onClick={() => copyTo(to)}>
                 Copy to {to}
               </Button>
             ),
         )}
         {isWritable(env) && (
-          <Button isBusy={isBusy} onClick={() => prepare('Delete', prepareDelete)}>
-            Delete
-          </Button>
+          <Button onClick={() => onReview({ env, change: { action: 'remove', entries } })}>Delete</Button>
         )}
       </div>
     </div>

@@ -1,25 +1,24 @@
 /** An entry's form: its field rows and the "Add a field" dialog. */
 import { useState } from 'preact/hooks'
-import { formOf } from '../../src/airflow/connection-types.ts'
-import { joinFieldPath } from '../../src/hub/field-path.ts'
-import { isDefinedInConfig } from '../model/entry.ts'
+import { formOf } from '../../src/airflow/index.ts'
+import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
+import { joinFieldPath } from '../../src/hub/index.ts'
 import { overlap } from '../model/fields.ts'
 import { type FormRow, isUri, rowsOf } from '../model/form.ts'
-import { partsOf } from '../model/values.ts'
 import { Button, Field, Form } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { Notice } from '../parts/notices.tsx'
 import { FieldRow, type FormProps } from './entry-field.tsx'
-import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
 
 export function EntryForm(props: FormProps) {
-  const { seen, type, known, edits, mayWrite } = props
-  const { entry } = seen
+  const { entry, type, known, edits } = props
+  const mayWrite = entry.may.write
   const [added, setAdded] = useState([...edits.keys()])
   const [key, setKey] = useState<string>()
-  const declared = seen.names.length === 0 ? Object.keys(entry.declared?.fields ?? {}) : []
-  const names = [...seen.names, ...declared, ...added, ...edits.keys()]
-  const parts = entry.kind === 'connection' ? partsOf(seen.names, known) : new Map<string, string>()
+  const names = [...entry.fields.map(({ name }) => name), ...added, ...edits.keys()]
+  // Some of a connection's fields are not stored separately, but inside the URI or `extra`.
+  const whole = isUri(names) ? 'the URI' : names.includes('extra') ? 'extra' : undefined
+  const parts = new Map([...known.keys()].flatMap((name) => (whole && !names.includes(name) ? [[name, whole]] : [])))
   const present = [...names, ...parts.keys()]
   const rows = rowsOf(entry, type, present).filter(({ name }) => mayWrite || present.includes(name))
   const line = (row: FormRow) => <FieldRow key={row.name} {...props} row={row} partOf={parts.get(row.name)} />
@@ -27,7 +26,7 @@ export function EntryForm(props: FormProps) {
   const isConnection = entry.kind === 'connection'
   const mayAdd =
     mayWrite &&
-    !isDefinedInConfig(entry) &&
+    !entry.isDefined &&
     (isConnection ? !names.includes('extra') && !isUri(names) : entry.kind === 'secret' && !isEnvVarEntry(entry))
   const fresh = joinFieldPath([...(isConnection ? ['extra'] : []), key?.trim() ?? ''])
   const isTaken = names.some((name) => overlap(name, fresh))

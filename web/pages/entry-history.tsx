@@ -1,36 +1,51 @@
 /** The history of an entry: who wrote or deleted each version, when, and which fields changed. */
-import { describeFields, describeVia } from '../../src/hub/formats/change-authors.ts'
+import type { VersionView } from '../../src/features/ui/routes/entry.ts'
 import { parameter } from '../address.ts'
-import type { History, Version, Written } from '../model/entry.ts'
-import { Button } from '../parts/controls.tsx'
 import { timeText } from '../format.ts'
+import { Button } from '../parts/controls.tsx'
 import { Ago, CollapsibleList, Section } from './entry-section.tsx'
-
 interface HistoryProps {
-  readonly history: History
+  readonly history: readonly VersionView[]
   readonly onRestore: ((version: number) => void) | undefined
 }
 
 export function EntryHistory({ history, onRestore }: HistoryProps) {
-  const { versions } = history
   const linked = Number(parameter('version'))
-  const events = versions.flatMap((version, index) => [
-    // Show a deletion only if it happened before the next version was written. Deleting an older version does not
-    // affect clients.
-    ...(version.deletion && version.deletion.at <= (versions[index - 1]?.at ?? Number.POSITIVE_INFINITY)
-      ? [<Deletion key={-version.number} number={version.number} {...version.deletion} />]
+  const events = history.flatMap(({ version, state, by, at, how, copied, deletion }) => [
+    ...(deletion
+      ? [
+          <li key={-version} class="event">
+            <span class="quiet">v{version}</span>
+            <span class="warn">{deletion.by ? `Deleted by ${deletion.by}` : 'Deleted or expired'}</span>
+            <Ago at={deletion.at} />
+            <span class="quiet detail">{deletion.how || 'no record'}</span>
+          </li>,
+        ]
       : []),
-    <Change
-      key={version.number}
-      version={version}
-      isLinked={linked === version.number}
-      onRestore={version.state === 'there' && version.number < history.number ? onRestore : undefined}
-    />,
+    <li key={version} class="event" aria-current={linked === version}>
+      <span class="quiet">v{version}</span>
+      <span>{by || 'Unknown'}</span>
+      <Ago at={at} />
+      <span class="quiet detail">
+        {how || 'no record'}
+        {(state === 'deleted' || state === 'destroyed') && ` (version ${state})`}
+        {copied && (
+          <div>
+            copied by {copied.by || 'unknown'} via {copied.how || 'unknown'}, {timeText(copied.at)}
+          </div>
+        )}
+      </span>
+      {onRestore && state === 'kept' && (
+        <Button look="link" label={`Restore version ${version}`} onClick={() => onRestore(version)}>
+          Restore
+        </Button>
+      )}
+    </li>,
   ])
   return (
     <Section title="History">
       <CollapsibleList items={events} isOpen={linked > 0} />
-      {versions.some((version) => (version.origin ?? version).reported === undefined) && (
+      {history.some(({ how }) => how === '') && (
         <small>
           Versions marked “no record” were written outside Plenum or by an older release. See Vault’s audit log for
           details.
@@ -38,48 +53,4 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
       )}
     </Section>
   )
-}
-
-function Change({
-  version,
-  isLinked,
-  onRestore,
-}: { version: Version; isLinked: boolean } & Pick<HistoryProps, 'onRestore'>) {
-  const { number, state, origin } = version
-  const { by = 'Unknown', at, reported } = origin ?? version
-  const change = reported
-    ? [describeVia(reported), describeFields(reported, 4)].filter(Boolean).join(': ')
-    : 'no record'
-  return (
-    <li class="event" aria-current={isLinked}>
-      <span class="quiet">v{number}</span>
-      <span>{by}</span>
-      <Ago at={at} />
-      <span class="quiet detail">
-        {change}
-        {state !== 'there' && ` (version ${state})`}
-        {origin && <div>{copyText(version)}</div>}
-      </span>
-      {onRestore && (
-        <Button look="link" label={`Restore version ${number}`} onClick={() => onRestore(number)}>
-          Restore
-        </Button>
-      )}
-    </li>
-  )
-}
-
-function Deletion({ number, by, at, reported }: Written & { number: number }) {
-  return (
-    <li class="event">
-      <span class="quiet">v{number}</span>
-      <span class="warn">{by === undefined ? 'Deleted or expired' : `Deleted by ${by}`}</span>
-      <Ago at={at} />
-      <span class="quiet detail">{reported ? describeVia(reported) : 'no record'}</span>
-    </li>
-  )
-}
-
-function copyText({ at, by = 'unknown', reported = {} }: Written): string {
-  return `copied by ${by} via ${describeVia(reported)}, ${timeText(at)}`
 }

@@ -3,70 +3,60 @@
  * other environments.
  */
 import { useState } from 'preact/hooks'
-import { addressOf, entryAddress, parameter, setParameter } from '../address.ts'
-import { editedIn, findDeclared, isDefinedInConfig } from '../model/entry.ts'
-import { envVarsIn } from '../model/env-vars.ts'
-import { unusableReasonFromNames } from '../model/fields.ts'
-import { rowsOf } from '../model/form.ts'
-import { type Indexed, indexedVersion } from '../model/published.ts'
-import type { Reading } from '../model/values.ts'
+import type { EntryChange } from '../../src/features/ui/routes/change.ts'
+import type { EntryView } from '../../src/features/ui/routes/entry.ts'
+import { addressOf, entryAddress, setParameter } from '../address.ts'
+import { messageOf, sentence } from '../format.ts'
+import { entryName } from '../model/entry.ts'
 import { ConnectionTest } from '../parts/connection-test.tsx'
 import { Button } from '../parts/controls.tsx'
 import { EnvVarList } from '../parts/env-vars.tsx'
 import { useLoad } from '../parts/hooks.ts'
-import { Age } from '../parts/notices.tsx'
+import { Age, Prose } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
-import { counterpart, type EntrySnapshot } from '../vault/catalogs.ts'
-import { differences } from '../vault/compare.ts'
+import { ask } from '../vault/api.ts'
 import { isRequestFailure } from '../vault/request.ts'
-import { sessions } from '../vault/session.ts'
+import { sessions, tokenFor } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
-import { prepareCopy, prepareRestore, type Write } from '../vault/writes.ts'
-import { messageOf } from '../format.ts'
 import { EntryHistory } from './entry-history.tsx'
 import { Rotation, UsedBy } from './entry-published.tsx'
 import { Section } from './entry-section.tsx'
-import { explainDenial, readCurrentCatalogs } from '../vault/current-declarations.ts'
-import { isForAirflow, ownEnvVar } from '../../src/hub/env-var-entry.ts'
-
 interface SideProps {
-  readonly seen: EntrySnapshot
-  readonly type: string
-  readonly indexed: Indexed | undefined
-  readonly reading: Reading | undefined
-  readonly mayRead: boolean
-  readonly mayWrite: boolean
-  readonly prepare: (make: () => Promise<Write>) => void
+  readonly env: string
+  readonly entry: EntryView
+  readonly onChange: (change: EntryChange) => void
 }
 
 export function EntrySide(props: SideProps) {
-  const { seen, indexed, mayRead, mayWrite, prepare } = props
-  const { entry, history } = seen
-  // DAG usage and rotation status are not available for an entry that another project shares. They are stored only in
-  // that project's index.
+  const { env, entry, onChange } = props
+  const { kind, may, history, envVar, variables } = entry
+  // Only the owner's index has the DAG usage and rotation status of a shared entry.
   const isOwn = entry.sharedBy === undefined
-  const variable = entry.declared && ownEnvVar(entry.declared)
-  const restore = (number: number) => {
-    setParameter('version', String(number))
-    prepare(() => prepareRestore(seen, number))
+  const restore = (version: number) => {
+    setParameter('version', String(version))
+    onChange({ action: 'restore', entries: [{ ...entryName(entry), version }] })
   }
   return (
     <>
       <div class="side">
-        {entry.kind !== 'secret' && (
+        {kind !== 'secret' && (
           <div>
             <InAirflow {...props} />
-            {isOwn && <UsedBy seen={seen} indexed={indexed} />}
+            {isOwn && <UsedBy env={env} entry={entry} />}
           </div>
         )}
         <div>
-          {variable && isForAirflow(variable) && <UsedBy seen={seen} indexed={indexed} />}
-          {isOwn && <EnvVars {...props} />}
-          {isOwn && <Rotation seen={seen} indexed={indexed} />}
-          {history && (
+          {envVar !== undefined && variables?.[0]?.isForAirflow && <UsedBy env={env} entry={entry} />}
+          {variables && (
+            <Section title="Environment variables">
+              <EnvVarList entry={entry} />
+            </Section>
+          )}
+          {isOwn && <Rotation entry={entry} />}
+          {history.length > 0 && (
             <EntryHistory
               history={history}
-              onRestore={mayRead && mayWrite && editedIn(entry) !== 'plenum.yaml' ? restore : undefined}
+              onRestore={may.read && may.write && entry.source !== 'plenum.yaml' ? restore : undefined}
             />
           )}
         </div>
@@ -80,37 +70,25 @@ export function EntrySide(props: SideProps) {
   )
 }
 
-function EnvVars({ seen: { env, entry, history, names } }: SideProps) {
-  const { value: catalogs } = useLoad(() => readCurrentCatalogs(env), [history])
-  const own = catalogs?.find(({ project }) => project === entry.catalog?.project)
-  const variables = envVarsIn((own && findDeclared([own], entry.kind, entry.id)) ?? entry)
-  return variables.length === 0 ? null : (
-    <Section title="Environment variables">
-      <EnvVarList variables={variables} names={names} />
-    </Section>
-  )
-}
-
-function InAirflow({ seen: { env, entry, history, names }, indexed, reading, mayRead }: SideProps) {
-  const published = indexedVersion(indexed?.row, history)?.loss
-  const loss = reading ? reading.loss : (published ?? unusableReasonFromNames(entry, names))
-  const isChecked = reading !== undefined || published !== undefined
-  const lookup = addressOf(`${env}/look-up/${entry.kind}/${entry.id}`, { project: parameter('project') })
+function InAirflow({ env, entry }: SideProps) {
+  const { kind, id, state, issue, provider, may, sharedBy, written } = entry
+  const lookup = addressOf(`${env}/look-up/${kind}/${id}`, { project: entry.isApart ? entry.project : undefined })
   return (
     <Section title="Airflow" aside={<a href={lookup}>Look it up</a>}>
-      {history?.state !== 'there' ? (
+      {state !== 'there' ? (
         <p>Airflow will not find this entry in Vault.</p>
       ) : (
         <>
-          {loss ? (
-            <p class="bad">Airflow cannot use it: {loss}.</p>
+          {issue?.tone === 'bad' ? (
+            <p class="bad">
+              <Prose text={sentence(issue.text)} />
+            </p>
           ) : (
             <p>
-              {isChecked ? `Valid ${entry.kind} format` : 'Valid field names, values not checked'}{' '}
-              <span class="quiet">(provider {entry.airflow.provider})</span>
+              Valid field names, values not checked <span class="quiet">(provider {provider})</span>
             </p>
           )}
-          {mayRead && entry.sharedBy === undefined && <ConnectionTest key={history.number} env={env} entry={entry} />}
+          {may.read && sharedBy === undefined && <ConnectionTest key={written?.at} env={env} entry={entry} />}
         </>
       )}
     </Section>
@@ -118,18 +96,18 @@ function InAirflow({ seen: { env, entry, history, names }, indexed, reading, may
 }
 
 function Environments(props: SideProps) {
-  const { seen, mayRead } = props
-  const [compared, setCompared] = useState<EntrySnapshot>()
-  const compare = seen.history?.state === 'there' && mayRead && sessions.size > 1 && (
-    <Button look="link" onClick={() => setCompared(seen)}>
+  const { env, entry } = props
+  const [compared, setCompared] = useState<EntryView>()
+  const compare = entry.state === 'there' && entry.may.read && sessions.size > 1 && (
+    <Button look="link" onClick={() => setCompared(entry)}>
       Compare values
     </Button>
   )
   return (
     <Section title="Other environments" aside={compare}>
-      {ENVIRONMENTS.filter((other) => other !== seen.env).map((other) =>
+      {ENVIRONMENTS.filter((other) => other !== env).map((other) =>
         sessions.has(other) ? (
-          <OtherEnvironment key={other} {...props} env={other} isCompared={compared === seen} />
+          <OtherEnvironment key={other} {...props} other={other} isCompared={compared === entry} />
         ) : (
           <div key={other} class="apart">
             {other}
@@ -143,56 +121,52 @@ function Environments(props: SideProps) {
 
 function OtherEnvironment({
   env,
-  seen,
-  type,
+  entry,
+  other,
   isCompared,
-  mayWrite,
-  prepare,
-}: SideProps & { env: string; isCompared: boolean }) {
-  const { entry, names } = seen
+  onChange,
+}: SideProps & { other: string; isCompared: boolean }) {
+  const name = entryName(entry)
   const { value, error } = useLoad(async () => {
-    const other = await counterpart(env, entry).catch((cause: unknown) => explainDenial(env, entry, cause))
+    const there = await ask(other, 'entry', name)
+    const isDue = isCompared && there.state === 'there'
     return {
-      other,
-      differing: isCompared && other.history?.state === 'there' ? await differences(seen, other) : undefined,
+      there,
+      compared: isDue ? await ask(env, 'compare', { tokens: { [other]: tokenFor(other) }, entry: name }) : undefined,
     }
   }, [isCompared])
-  const { other, differing } = value ?? {}
-  const same = rowsOf(entry, type, names).filter(
-    ({ name, isSecret }) => isSecret && names.includes(name) && differing?.includes(name) === false,
-  )
-  const history = other?.history
+  const { there, compared } = value ?? {}
+  const differing = compared?.entries[0]?.differing
+  const same = new Set(compared?.sharedSecrets.flat().flatMap((one) => (one.environment === env ? one.field : [])))
+  const copy = () =>
+    onChange({ action: 'copy', entries: [name], from: other, token: tokenFor(other), shareSecrets: false })
   return (
     <div class="fact">
-      <a href={entryAddress(env, entry)}>{env}</a>
+      <a href={entryAddress(other, entry)}>{other}</a>
       <span class="quiet">
         {error !== undefined && (
           <span title={messageOf(error)}>
-            {isRequestFailure(error, 'denied')
-              ? 'no access'
-              : isRequestFailure(error, 'absent')
-                ? 'missing'
-                : 'unavailable'}
+            {isRequestFailure(error, 'denied', 'absent') ? 'no access' : 'unavailable'}
           </span>
         )}
-        {!other && error === undefined && <span class="bar" />}
-        {other && history?.state !== 'there' && <span class="warn">{history?.state ?? 'missing'}</span>}
-        {history?.state === 'there' && !differing && `v${history.number}`}
-        {same.length > 0 && (
+        {!there && error === undefined && <span class="bar" />}
+        {there && there.state !== 'there' && <span class="warn">{there.state}</span>}
+        {there?.state === 'there' && !differing && `v${there.written?.version}`}
+        {same.size > 0 && (
           <div class="warn">
-            same {same.map(({ name }) => name).join(', ')} as {seen.env}
+            same {[...same].join(', ')} as {env}
           </div>
         )}
         {differing && (differing.length === 0 ? 'identical' : `different ${differing.join(', ')}`)}
       </span>
-      {other && history?.state === 'there' && (
+      {there?.state === 'there' && there.written && (
         <>
-          {mayWrite && !isDefinedInConfig(entry) && seen.history?.state !== 'there' && (
-            <Button look="link" onClick={() => prepare(() => prepareCopy(other, seen.env))}>
-              Copy from {env}
+          {entry.may.write && entry.state !== 'there' && (
+            <Button look="link" onClick={copy}>
+              Copy from {other}
             </Button>
           )}
-          <Age of={history} />
+          <Age of={there.written} />
         </>
       )}
     </div>

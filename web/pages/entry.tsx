@@ -5,193 +5,113 @@
  * change on this screen or is shown an edit conflict.
  */
 import { useState } from 'preact/hooks'
-import type { JsonObject } from '../../src/airflow/connection.ts'
-import { formOf } from '../../src/airflow/connection-types.ts'
+import { formOf } from '../../src/airflow/index.ts'
 import { plural } from '../../src/base/text/plural.ts'
+import type { EntryChange } from '../../src/features/ui/routes/change.ts'
+import type { EntryView, RevealRequest } from '../../src/features/ui/routes/entry.ts'
+import type { Reviewed } from '../../src/features/ui/routes/reviewed.ts'
 import { type ConnectionSummary, OMISSION_MARKER } from '../../src/hub/connection-summary.ts'
 import { addressOf, setParameter } from '../address.ts'
-import {
-  type Attention,
-  attentionOf,
-  declaredType,
-  editedIn,
-  isDefinedInConfig,
-  isEditable,
-  type Kind,
-  nameOf,
-  nameProblem,
-  kindOf,
-  titleOf,
-} from '../model/entry.ts'
-import { editOf, type Edits, fieldsOf, readEdit } from '../model/fields.ts'
-import { isUri, rowsOf } from '../model/form.ts'
-import { type Indexed, indexedVersion, summaryOf } from '../model/published.ts'
-import { asEnvLine, asUri, asYaml } from '../model/formats.ts'
-import { isWhole, knownValues, mayBeSetting } from '../model/values.ts'
+import { applyCommand, sentence, warningText } from '../format.ts'
+import { type Kind, entryName, kindOf, sharingText, titleOf } from '../model/entry.ts'
+import { type Edits, enteredFields, isWhole, knownValues } from '../model/fields.ts'
+import { isUri } from '../model/form.ts'
 import { Button } from '../parts/controls.tsx'
 import { Menu } from '../parts/dialog.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
-import { Ignored } from '../parts/ignored.tsx'
-import { Command, Notice, Pending, Tag, ErrorNotice } from '../parts/notices.tsx'
+import { Command, ErrorNotice, Notice, Notices, Pending, Prose, Tag } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import { useUnsaved } from '../parts/unsaved.ts'
-import { Undeclared } from '../parts/undeclared.tsx'
 import { Copied, useValues } from '../parts/values.tsx'
-import type { EntrySnapshot } from '../vault/catalogs.ts'
-import { indexedEntry } from '../vault/indexes.ts'
-import { kv, readValues } from '../vault/kv.ts'
-import { type CapabilityCheck, readOwnCapabilities, sessions } from '../vault/session.ts'
-import { locateToRead, sharingIssue } from '../vault/sharing.ts'
-import { prepareDelete, preparePatch, prepareUndelete, type Write } from '../vault/writes.ts'
-import { applyCommand } from '../format.ts'
-import { sharingText } from './entries-rows.ts'
+import { ask } from '../vault/api.ts'
+import { EditConflictDialog } from './entry-conflict.tsx'
 import { EntryForm } from './entry-form.tsx'
-import { type EditConflict, EditConflictDialog, readEditConflict } from './entry-conflict.tsx'
 import { EntrySide } from './entry-side.tsx'
 import { takeDraft } from './new-entry.tsx'
-import { explainDenial } from '../vault/current-declarations.ts'
-import { storedEnvName } from '../../src/hub/env-var-entry.ts'
-import { envVarNameProblem } from '../model/env-vars.ts'
-
 export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind; id: string; project: string }) {
   useTitle(`${id} in ${env}`)
   const [draft] = useState(takeDraft)
-  const found = useLoad(async () => {
-    const seen = await locateToRead(env, kind, id, project).catch((error: unknown) =>
-      explainDenial(env, { kind, id }, error),
-    )
-    const [indexed, issue] = await Promise.all([indexedEntry(env, seen.entry), sharingIssue(seen)])
-    return { ...seen, indexed, issue }
-  })
-  const path = found.value?.entry.path
-  const permissions = useLoad(
-    async () =>
-      path === undefined
-        ? undefined
-        : readOwnCapabilities(env, [kv('data', path), kv('delete', path), kv('undelete', path)]),
-    [path, sessions.get(env)?.token],
-  )
+  const found = useLoad(() => ask(env, 'entry', { kind, id, project: project || undefined }))
   return (
     <>
-      {!permissions.value && (
+      {!found.value && (
         <h1>
           <code>{id}</code> <Tag env={env} />
         </h1>
       )}
-      <Pending of={{ value: permissions.value, error: found.error ?? permissions.error }} />
-      {found.value && <Ignored env={env} vaultName={found.value.entry.catalog?.vaultName} />}
-      {found.value && permissions.value && (
-        <OpenEntry loaded={found.value} may={permissions.value} draft={draft} reload={found.reload} />
-      )}
+      <Pending of={found} />
+      {found.value && <OpenEntry env={env} loaded={found.value} draft={draft} reload={found.reload} />}
     </>
   )
 }
 
 interface OpenProps {
-  readonly loaded: EntrySnapshot & { readonly indexed: Indexed | undefined; readonly issue: Attention | undefined }
-  readonly may: CapabilityCheck
+  readonly env: string
+  readonly loaded: EntryView
   readonly draft: Edits
   readonly reload: () => void
 }
 
-function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
-  const [caughtUp, setCaughtUp] = useState<{ from: EntrySnapshot; to: EntrySnapshot }>()
-  const seen = caughtUp?.from === loaded ? caughtUp.to : loaded
-  const { env, entry, history, names } = seen
+function OpenEntry({ env, loaded, draft, reload }: OpenProps) {
+  const [caughtUp, setCaughtUp] = useState<{ from: EntryView; to: EntryView }>()
+  const entry = caughtUp?.from === loaded ? caughtUp.to : loaded
+  const { kind, state, may, fields, project, owner, sharedBy, issue, connection } = entry
+  const name = entryName(entry)
+  const version = entry.written?.version ?? 0
   const [edits, setEdits] = useState(draft)
-  const [review, setReview] = useState<{ write: Write; isOfForm?: true }>()
-  const [race, setRace] = useState<EditConflict>()
+  const [review, setReview] = useState<EntryChange>()
+  const [race, setRace] = useState<EntryView>()
   const [copied, setCopied] = useState<string>()
   const [saved, setSaved] = useState<number>()
-  const values = useValues(seen)
-  const { reading, settings } = values
+  const values = useValues(env, entry)
+  const { settings } = values
   const { run, error } = useAction()
   useUnsaved(edits.size > 0)
 
-  const isThere = history?.state === 'there'
-  const variable = entry.declared ? undefined : storedEnvName(entry)?.split('.')[0]
-  const badName =
-    history || entry.declared
-      ? undefined
-      : variable
-        ? envVarNameProblem(variable)
-        : nameProblem(entry.kind, nameOf(entry))
-  const mayRead = may('read', kv('data', entry.path))
-  const isOwn = entry.sharedBy === undefined
-  const mayWrite =
-    isOwn &&
-    may(isThere ? 'patch' : history ? 'update' : 'create', kv('data', entry.path)) &&
-    (isThere || !isDefinedInConfig(entry)) &&
-    !badName
-  const row = loaded.indexed?.row
-  const summary = reading ? reading.summary : summaryOf(entry, history, row)
-  const known = knownValues({ entry, history, names, summary, settings })
-  const type = edits.get('conn_type')?.text ?? summary?.type ?? declaredType(entry) ?? ''
+  const isThere = state === 'there'
+  const known = knownValues(entry, settings)
+  const type = edits.get('conn_type')?.text ?? known.get('conn_type')?.text ?? ''
 
-  const reviewEdits = (base: EntrySnapshot, typed: Edits) => {
-    const read = Array.from(typed, ([name, edit]) => ({ name, ...readEdit(entry.kind, name, edit) }))
-    if (read.some((one) => 'problem' in one)) return document.querySelector<HTMLElement>('[aria-invalid=true]')?.focus()
-    const patch = new Map(
-      read.flatMap((one) =>
-        'value' in one && (typed.get(one.name) || base.names.includes(one.name))
-          ? [[one.name, one.value] as const]
-          : [],
-      ),
-    )
-    // Get the connection's previous type, host and port. Do not take them from plenum.yaml, which may differ from
-    // Vault. They must be accurate, because they are saved in the entry's metadata. `plenum apply` later trusts that
-    // metadata without reading the entry.
-    const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
-    if (patch.size > 0) setReview({ write: preparePatch({ ...base, summary: before }, patch), isOfForm: true })
+  const reviewEdits = (base: EntryView, typed: Edits) => {
+    const entered = enteredFields(base, typed)
+    if (Object.keys(entered).length > 0)
+      setReview({ action: 'save', entry: name, version: base.written?.version ?? 0, fields: entered })
   }
-  const prepare = (make: () => Write | Promise<Write>) => run(async () => setReview({ write: await make() }))
-  const finish = ([written]: readonly Write[]) => {
+  const finish = ([written]: readonly Reviewed[]) => {
     setReview(undefined)
     if (written) {
-      if (review?.isOfForm) setEdits(new Map())
-      setSaved(written.changes && (written.seen.history?.number ?? 0) + 1)
+      if (review?.action === 'save') setEdits(new Map())
+      setSaved(written.version === version ? undefined : written.version)
       setParameter('version', '')
     }
     if (written || edits.size === 0) reload()
   }
-  const loseRace = async () => {
-    setRace(await readEditConflict(seen, mayRead))
+  const loseRace = () => {
     setReview(undefined)
+    run(async () => setRace(await ask(env, 'entry', name)))
   }
-  const catchUp = (to: EntrySnapshot, kept: Edits) => {
+  const catchUp = (to: EntryView, kept: Edits) => {
     setCaughtUp({ from: loaded, to })
     setEdits(kept)
     setRace(undefined)
-    if (to.history?.state === 'there') reviewEdits(to, kept)
+    if (to.state === 'there') reviewEdits(to, kept)
   }
-  const copy = (what: string, textOf: (data: JsonObject) => string, needsValues = true) =>
+  const copy = (what: string, text: () => string | Promise<string>) =>
     run(async () => {
-      await navigator.clipboard.writeText(textOf(needsValues ? await readValues(env, entry.path, history?.number) : {}))
+      await navigator.clipboard.writeText(await text())
       setCopied(what)
     })
-  const copyYaml = () => {
-    const open = rowsOf(entry, type, names).filter(
-      ({ isSecret, isExtra }) => entry.kind === 'connection' && !isSecret && !isExtra,
-    )
-    const lacksType = !isDefinedInConfig(entry) && names.includes('conn_type') && type === ''
-    const whole = open.flatMap(({ name }) => {
-      const one = known.get(name)
-      return isWhole(one) ? [[name, one.value] as const] : []
-    })
-    copy(`the YAML${lacksType ? '. Fill in its conn_type' : ''}`, () => asYaml(entry, names, new Map(whole)), false)
-  }
+  const copyValue = (label: string, what: RevealRequest['what']) =>
+    copy(label, () => ask(env, 'reveal', { entry: name, what }))
   const forms: [string, () => void][] = []
-  if (mayRead && entry.kind === 'connection') forms.push(['URI', () => copy('the URI', (data) => asUri(entry, data))])
-  if (mayRead) forms.push(['JSON', () => copy('the JSON', (value) => JSON.stringify(value))])
-  if (mayRead && entry.kind !== 'secret')
-    forms.push(['Environment variable', () => copy('the environment variable', (data) => asEnvLine(entry, data))])
+  if (may.read && kind === 'connection') forms.push(['URI', () => copyValue('the URI', { format: 'uri' })])
+  if (may.read) forms.push(['JSON', () => copyValue('the JSON', { format: 'json' })])
+  if (may.read && kind !== 'secret')
+    forms.push(['Environment variable', () => copyValue('the environment variable', { format: 'env' })])
 
-  const drift = isThere ? attentionOf(env, entry, history) : undefined
-  const hidden = names.filter((name) => !isWhole(known.get(name)))
+  const hidden = fields.filter((one) => one.isSet && !isWhole(known.get(one.name)))
   const hasHiddenSettings =
-    entry.kind === 'connection' &&
-    hidden.some((name) => name === 'extra' || isUri([name]) || mayBeSetting(entry, type, name))
-  const project = entry.catalog?.project
+    kind === 'connection' && hidden.some((one) => one.name === 'extra' || isUri([one.name]) || one.mayBeSetting)
   return (
     <>
       <div class="tools title">
@@ -205,61 +125,61 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
               </>
             )}{' '}
             / {kindOf(entry)}
-            {[isOwn && entry.catalog?.owner && `Owner: ${entry.catalog.owner}`, sharingText(entry)].map(
-              (fact) => fact && ` · ${fact}`,
-            )}{' '}
-            · <a href={addressOf(`${env}/access`, { find: entry.path })}>Who can read it</a>
+            {[owner && `Owner: ${owner}`, sharingText(entry)].map((fact) => fact && ` · ${fact}`)} ·{' '}
+            <a href={addressOf(`${env}/access`, { find: entry.path })}>Who can read it</a>
           </p>
           <h1>
             <code>{titleOf(entry)}</code> <Tag env={env} />
           </h1>
-          {isThere && entry.kind === 'connection' && <Address summary={summary} />}
+          {isThere && kind === 'connection' && <Address summary={connection} />}
         </div>
         {isThere && (
           <div class="actions">
-            <Menu label="Copy as" items={[...forms, ['YAML for plenum.yaml', copyYaml]]} />
-            {isOwn && !isDefinedInConfig(entry) && may('update', kv('delete', entry.path)) && (
-              <Button onClick={() => prepare(() => prepareDelete(seen))}>Delete</Button>
-            )}
+            <Menu
+              label="Copy as"
+              items={[...forms, ['YAML for plenum.yaml', () => copy('the YAML', () => entry.yaml)]]}
+            />
+            {may.remove && <Button onClick={() => setReview({ action: 'remove', entries: [name] })}>Delete</Button>}
           </div>
         )}
       </div>
       <div class="entry">
         <div class="stack">
-          <ErrorNotice error={error} owner={entry.catalog?.owner} />
-          {saved !== undefined && saved === history?.number && <Notice>You saved version {saved}.</Notice>}
+          <ErrorNotice error={error} owner={owner} />
+          <Notices texts={entry.notices} />
+          {saved === version && <Notice>You saved version {saved}.</Notice>}
           {copied && <Copied what={copied} onCleared={() => setCopied(undefined)} />}
-          {isOwn ? (
-            !loaded.issue && <Undeclared seen={seen} />
-          ) : (
+          {entry.declareCommand && (
+            <Notice>
+              <span>This entry is not in plenum.yaml yet. To declare it, run</span>
+              <Command text={entry.declareCommand} />
+            </Notice>
+          )}
+          {sharedBy && (
             <Notice>
               <span>
-                Read-only: {entry.sharedBy} shares this {entry.kind} with {project}, and only {entry.sharedBy} can
-                change it.
+                Read-only: {sharedBy} shares this {kind} with {project}, and only {sharedBy} can change it.
               </span>
             </Notice>
           )}
-          {loaded.issue && (
-            <Notice tone={loaded.issue.tone}>
-              <span>{loaded.issue.text}</span>
-            </Notice>
-          )}
-          {drift && (
-            <Notice tone="warn">
-              <span>{drift.text}</span>
-              <Command text={`plenum plan -e ${env}`} />
+          {isThere && issue && (
+            <Notice tone={issue.tone}>
+              <span>
+                <Prose text={sentence(issue.text)} />
+              </span>
+              {issue.label === 'drift' && <Command text={`plenum plan -e ${env}`} />}
             </Notice>
           )}
           {isThere && (hidden.length > 0 || settings) && (
             <Notice>
               <span>
-                {mayRead
+                {may.read
                   ? values.revealed
                     ? 'One value is revealed at a time, for 60 seconds.'
                     : 'Secrets are hidden. Revealing or copying a secret reads it from Vault.'
-                  : `You do not have permission to read the values${mayWrite && names.some((name) => isEditable(entry, name)) ? ', but you can replace them' : ''}.`}
+                  : `You do not have permission to read the values${may.write && entry.source !== 'plenum.yaml' ? ', but you can replace them' : ''}.`}
               </span>
-              {mayRead && (settings || hasHiddenSettings) && (
+              {may.read && (settings || hasHiddenSettings) && (
                 <Button
                   look="link"
                   shortcut="s"
@@ -271,36 +191,33 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
             </Notice>
           )}
           {!isThere && (
-            <Notice {...(history || entry.declared ? { tone: 'warn' } : {})}>
+            <Notice {...(version > 0 || entry.isDeclared ? { tone: 'warn' } : {})}>
               <span>
-                {history
-                  ? `Version ${history.number} is ${history.state}.`
-                  : `This ${kindOf(entry)} does not exist in ${env}.`}{' '}
-                {badName} {mayWrite && `Fill in the fields to ${history ? 'save a new version' : 'create it'}.`}
+                {version > 0 ? `Version ${version} is ${state}.` : `This ${kindOf(entry)} does not exist in ${env}.`}{' '}
+                {entry.refusal && <Prose text={warningText(entry.refusal)} />}{' '}
+                {may.write && `Fill in the fields to ${version > 0 ? 'save a new version' : 'create it'}.`}
               </span>
-              {isOwn && history?.state === 'deleted' && may('update', kv('undelete', entry.path)) && (
-                <Button look="link" onClick={() => prepare(() => prepareUndelete(seen))}>
+              {state === 'deleted' && may.undelete && (
+                <Button look="link" onClick={() => setReview({ action: 'restore', entries: [{ ...name, version }] })}>
                   Undelete
                 </Button>
               )}
             </Notice>
           )}
           <EntryForm
-            seen={seen}
+            entry={entry}
             type={type}
             known={known}
             showsSettings={settings !== undefined}
             revealed={values.revealed}
             edits={edits}
-            mayRead={mayRead}
-            mayWrite={mayWrite}
             onEdits={setEdits}
-            onReview={() => reviewEdits(seen, edits)}
-            onReveal={(name) => (edits.has(name) ? values.unmask(name) : run(() => values.reveal(name)))}
+            onReview={() => reviewEdits(entry, edits)}
+            onReveal={(field) => (edits.has(field) ? values.unmask(field) : run(() => values.reveal(field)))}
             onHide={values.hide}
-            onCopy={(name) => copy(name, (data) => editOf(fieldsOf(data).get(name) ?? '').text)}
+            onCopy={(field) => copyValue(field, { field })}
           />
-          {isDefinedInConfig(entry) && (!isThere || editedIn(entry) !== 'here') && (
+          {entry.isDefined && (!isThere || entry.source !== 'Vault') && (
             <p class="quiet">
               {isThere
                 ? 'To change a field declared in plenum.yaml, edit the value at its source and run'
@@ -313,30 +230,25 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
               <span>{plural(edits.size, 'change')}</span>
               <div class="actions">
                 <Button onClick={() => setEdits(new Map())}>Discard</Button>
-                <Button look="main" shortcut="Control+Enter" onClick={() => reviewEdits(seen, edits)}>
+                <Button look="main" shortcut="Control+Enter" onClick={() => reviewEdits(entry, edits)}>
                   Review changes
                 </Button>
               </div>
             </div>
           )}
         </div>
-        <EntrySide
-          seen={seen}
-          type={type}
-          indexed={loaded.indexed}
-          reading={reading}
-          mayRead={mayRead}
-          mayWrite={mayWrite}
-          prepare={prepare}
-        />
+        <EntrySide env={env} entry={entry} onChange={setReview} />
       </div>
-      {review && <Review writes={[review.write]} onClose={finish} onRace={review.isOfForm && loseRace} />}
+      {review && (
+        <Review env={env} change={review} onClose={finish} onRace={review.action === 'save' ? loseRace : undefined} />
+      )}
       {race && (
         <EditConflictDialog
-          race={race}
+          seen={version}
+          now={race}
           edits={edits}
           onClose={() => setRace(undefined)}
-          onSettle={(kept) => catchUp(race.now, kept)}
+          onSettle={(kept) => catchUp(race, kept)}
         />
       )}
     </>

@@ -6,13 +6,12 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import { replace } from '../address.ts'
 import { useWindowEvent } from '../parts/hooks.ts'
 import { Pending } from '../parts/notices.tsx'
-import { preloadInventory } from '../vault/inventory.ts'
-import { isLocal } from '../vault/local.ts'
+import { ask } from '../vault/api.ts'
+import { preloadInventory } from '../vault/listing.ts'
 import { isRequestFailure } from '../vault/request.ts'
 import { signedIn } from '../vault/session.ts'
-import { checkStatus, hasProblems, readPublishedStatus } from '../vault/status.ts'
-import { rowsOf } from './entries-rows.ts'
-import { findGaps, findIssues, environmentsWithProblems } from './overview-findings.ts'
+import { issuesOf, rowsOf } from './entries-rows.ts'
+import { hasProblems } from './overview-health.ts'
 
 /**
  * Once the first environment has loaded, the remaining checks get this long to finish. After that, the entry list opens
@@ -20,7 +19,7 @@ import { findGaps, findIssues, environmentsWithProblems } from './overview-findi
  */
 const GRACE_MS = 600
 /**
- * The home screen skips the live status check if the hub has more entries than this. The check sends one request per
+ * The home screen skips the status check if the hub has more entries than this. The check sends one request per
  * entry, which would slow down loading the entry list.
  */
 const MAX_LIVE_ENTRIES = 500
@@ -35,17 +34,13 @@ export function Home() {
       if (isOpen) replace(address)
       isOpen = false
     }
-    // Support links from releases that had no overview, such as `/ui/?find=…`.
-    if (location.search !== '') queueMicrotask(() => open(`/ui/entries${location.search}`))
-    else {
-      const onLoaded = () => void setTimeout(() => open('/ui/entries'), GRACE_MS)
-      const checks = signedIn().map(async (env) => {
-        if (!(await needsAttention(env, onLoaded, stop.signal)) || stop.signal.aborted) return
-        if (isOpen) open('/ui/overview')
-        else dispatchEvent(new Event('attention'))
-      })
-      void Promise.all(checks).then(() => open('/ui/entries'))
-    }
+    const onLoaded = () => void setTimeout(() => open('/ui/entries'), GRACE_MS)
+    const checks = signedIn().map(async (env) => {
+      if (!(await needsAttention(env, onLoaded, stop.signal)) || stop.signal.aborted) return
+      if (isOpen) open('/ui/overview')
+      else dispatchEvent(new Event('attention'))
+    })
+    void Promise.all(checks).then(() => open('/ui/entries'))
     return () => {
       isOpen = false
     }
@@ -57,11 +52,9 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
   try {
     const value = await preloadInventory(env)
     onLoaded()
-    const columns = [{ env, value }]
-    const rows = rowsOf(columns)
-    if (environmentsWithProblems(findIssues(rows), findGaps(rows, columns)).size > 0) return true
-    const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
-    return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
+    if (rowsOf([{ env, value }]).some((row) => issuesOf(row).length > 0)) return true
+    if (value.entries.length > MAX_LIVE_ENTRIES) return false
+    return hasProblems(await ask(env, 'status', { readsValues: false }, signal))
   } catch (error) {
     // Return true to send the user to the overview, which repeats the requests and shows the error. Return false for
     // denied requests and expired sessions, because they are not problems with the hub.

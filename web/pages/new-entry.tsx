@@ -4,30 +4,20 @@
  */
 import { useId, useState } from 'preact/hooks'
 import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'
+import { sensitive } from '../../src/base/sensitive/index.ts'
+import { readConnectionText } from '../../src/hub/connection-text.ts'
+import { textOf } from '../../src/hub/index.ts'
 import { entryAddress, go } from '../address.ts'
-import {
-  declaredElsewhere,
-  belongsToOtherProject,
-  entryIn,
-  findDeclared,
-  isDefinedInConfig,
-  type Kind,
-  nameProblem,
-} from '../model/entry.ts'
-import { idErrors } from '../model/checks.ts'
-import { envVarFinder, envVarNameProblem, newEnvVarEntry } from '../model/env-vars.ts'
-import { editOf, type Edits, fieldsOf } from '../model/fields.ts'
-import { connectionFrom } from '../model/formats.ts'
+import { warningText } from '../format.ts'
+import type { Kind } from '../model/entry.ts'
+import type { Edits } from '../model/fields.ts'
 import { Button, Choice, Field, Form } from '../parts/controls.tsx'
+import { type Destinations, useDestination } from '../parts/destination.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useAction } from '../parts/hooks.ts'
-import { Notice, ErrorNotice } from '../parts/notices.tsx'
-import { type WritableEnvironments, useDestination } from '../parts/destination.tsx'
-import { readEntrySnapshot } from '../vault/catalogs.ts'
-import { kv } from '../vault/kv.ts'
+import { ErrorNotice, Notice } from '../parts/notices.tsx'
+import { ask } from '../vault/api.ts'
 import { RequestFailure } from '../vault/request.ts'
-import { readOwnCapabilities } from '../vault/session.ts'
-import { sharedIdErrors } from '../vault/new-entry-checks.ts'
 
 let draft: Edits | undefined
 
@@ -55,8 +45,8 @@ const NAME_HINTS: Readonly<Record<Kind | 'env', string>> = {
   secret: 'For the project’s own services. Airflow cannot read it.',
 }
 
-export function NewEntry({ places, onClose }: { places: WritableEnvironments; onClose: () => void }) {
-  const { env, catalogs, catalog, controls } = useDestination(places)
+export function NewEntry({ onClose, ...destinations }: Destinations & { onClose: () => void }) {
+  const { env, project, controls } = useDestination(destinations)
   const [kind, setKind] = useState<Kind | 'env'>('connection')
   const [name, setName] = useState('')
   const [type, setType] = useState('postgres')
@@ -65,38 +55,20 @@ export function NewEntry({ places, onClose }: { places: WritableEnvironments; on
   const [taken, setTaken] = useState<string>()
   const { run, error, isBusy } = useAction()
   const isFromFields = kind === 'connection' && text.trim() === ''
-  const openEnvVar = () => {
-    const problem = envVarNameProblem(name.trim())
-    if (problem !== undefined) throw new Error(problem)
-    const listed = envVarFinder(catalog.teams === 'apart' ? [catalog] : catalogs)(name.trim())[0]
-    if (listed) setTaken(entryAddress(env, listed.entry))
-    else go(entryAddress(env, newEnvVarEntry(catalog)(name.trim())))
-  }
   const proceed = async () => {
     setTaken(undefined)
-    if (kind === 'env') return openEnvVar()
-    const fresh = entryIn(catalog, kind, name.trim())
-    const problem = nameProblem(kind, name.trim())
-    if (problem !== undefined) throw new Error(problem)
     const connType = type === CUSTOM ? customType.trim() : type
     if (isFromFields && !/^[\w.+-]+$/.test(connType))
       throw new Error('The connection type must be a single word, such as my_api.')
-    const data = kind !== 'connection' ? {} : isFromFields ? { conn_type: connType } : connectionFrom(fresh.id, text)
-    const entry = findDeclared([catalog], kind, fresh.id) ?? findDeclared(catalogs, kind, fresh.id) ?? fresh
-    if (belongsToOtherProject(entry, catalog)) throw new Error(declaredElsewhere(entry))
-    const [clash] = [...idErrors(entry, catalogs), ...(await sharedIdErrors(env, entry))]
-    if (clash !== undefined) throw new Error(clash)
-    const path = kv('data', entry.path)
-    if (!(await readOwnCapabilities(env, [path]))('create', path))
-      throw new RequestFailure(
-        'denied',
-        kind !== 'secret' && catalog.newIds && !entry.id.startsWith(catalog.newIds)
-          ? `Your role only allows new names that start with ${catalog.newIds}`
-          : `You need the create capability on ${path} in ${env}.`,
-      )
-    if (isDefinedInConfig(entry) || (await readEntrySnapshot(env, entry)).history?.state === 'there')
+    const id = kind === 'secret' ? `${project.name}/${name.trim()}` : name.trim()
+    const edits = isFromFields
+      ? new Map([['conn_type', { text: connType }]])
+      : kind === 'connection' && editsOf(id, text)
+    const entry = await ask(env, 'entry', { kind, id, project: project.name })
+    if (entry.state === 'there' || entry.isDefined || (entry.isDeclared && entry.project !== project.name))
       return setTaken(entryAddress(env, entry))
-    draft = new Map(Array.from(fieldsOf(data), ([field, value]) => [field, editOf(value)]))
+    if (entry.refusal) throw new RequestFailure('refused', warningText(entry.refusal))
+    draft = edits || undefined
     go(entryAddress(env, entry))
   }
   return (
@@ -108,7 +80,7 @@ export function NewEntry({ places, onClose }: { places: WritableEnvironments; on
           label="Name"
           value={name}
           onChange={setName}
-          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && kind !== 'env' && catalog.newIds ? ` If your role covers only this project, the name must start with ${catalog.newIds}` : ''}`}
+          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && kind !== 'env' && project.newIds ? ` With your role, the name must start with ${project.newIds}` : ''}`}
         />
         {isFromFields && (
           <div class={type === CUSTOM ? 'pair' : undefined}>
@@ -133,7 +105,7 @@ export function NewEntry({ places, onClose }: { places: WritableEnvironments; on
             </span>
           </Notice>
         )}
-        <ErrorNotice error={error} owner={catalog.owner} />
+        <ErrorNotice error={error} owner={project.owner} />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button look="main" isBusy={isBusy}>
@@ -142,6 +114,18 @@ export function NewEntry({ places, onClose }: { places: WritableEnvironments; on
         </div>
       </Form>
     </Dialog>
+  )
+}
+
+/** Fills the form from a URI or JSON, which is read as `plenum add` reads it. */
+function editsOf(id: string, text: string): Edits {
+  const reading = readConnectionText(id, sensitive(text))
+  if ('problem' in reading) throw new Error(warningText({ text: reading.problem, hint: reading.hint }))
+  return new Map(
+    [...reading.fields].map(([name, value]) => [
+      name,
+      { text: textOf(value).reveal(), isJson: typeof value.reveal() !== 'string' },
+    ]),
   )
 }
 

@@ -1,13 +1,16 @@
 /** The overview's lists: issues, missing entries and recent changes. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import type { EntryName } from '../../src/features/ui/routes/action.ts'
+import type { Listing } from '../../src/features/ui/routes/list.ts'
 import { entryAddress } from '../address.ts'
-import { type Batch, entriesOf } from '../model/changes.ts'
-import { type Entry, isDefinedInConfig } from '../model/entry.ts'
-import { type WithChildren, Button } from '../parts/controls.tsx'
-import { Command, Tag } from '../parts/notices.tsx'
 import { agoText, applyCommand, timeText } from '../format.ts'
-import { type Gap, isRequired, type Issue } from './overview-findings.ts'
+import { type Batch, entriesOf } from '../model/changes.ts'
+import { titleOf } from '../model/entry.ts'
+import { Button, type WithChildren } from '../parts/controls.tsx'
+import { Command, Prose, Tag } from '../parts/notices.tsx'
+import type { Issue } from './entries-rows.ts'
+import { type Gap, isRequired } from './overview-findings.ts'
 
 const PAGE = 8
 const MAX_NAMES = 100
@@ -43,10 +46,10 @@ export function Lines<One>({ of: all, line }: { of: readonly One[]; line: (one: 
   )
 }
 
-export function EntryLink({ env, entry }: { env: string; entry: Entry }) {
+export function EntryLink({ env, entry }: { env: string; entry: EntryName }) {
   return (
-    <a href={entryAddress(env, entry)} title={`${entry.kind} of ${entry.catalog?.project ?? 'no project'} in ${env}`}>
-      <code>{entry.id}</code>
+    <a href={entryAddress(env, entry)} title={`${entry.kind} of ${entry.project ?? 'no project'} in ${env}`}>
+      <code>{titleOf(entry)}</code>
     </a>
   )
 }
@@ -55,8 +58,10 @@ export function issueLine({ env, entry, tone, text }: Issue) {
   return (
     <>
       <div>
-        <EntryLink env={env} entry={entry} /> <small>{entry.catalog?.project}</small>
-        <p class={tone}>{text}</p>
+        <EntryLink env={env} entry={entry} /> <small>{entry.project}</small>
+        <p class={tone}>
+          <Prose text={text} />
+        </p>
       </div>
       <Tag env={env} />
     </>
@@ -66,7 +71,6 @@ export function issueLine({ env, entry, tone, text }: Issue) {
 const REASONS = {
   missing: 'Declared, but missing in',
   deleted: 'Declared, but deleted in',
-  unapplied: 'Declared, but not applied in',
   'left-out': 'Excluded or not yet applied in',
   undeclared: 'Not declared, and missing in',
 } as const
@@ -75,7 +79,7 @@ export function gapLine(gaps: readonly Gap[]) {
   const entry = gaps[0]?.entry
   return (
     <div>
-      <code>{entry?.id}</code> <small>{entry?.catalog?.project}</small>
+      <code>{entry && titleOf(entry)}</code> <small>{entry?.project}</small>
       {gaps.map((gap) => (
         <p class="gap">
           <span class={isRequired(gap) ? 'warn' : 'quiet'}>
@@ -90,8 +94,7 @@ export function gapLine(gaps: readonly Gap[]) {
 
 function Fix({ env, entry, reason }: Gap) {
   if (reason === 'left-out') return <Command text={`plenum plan -e ${env}`} />
-  if (reason === 'unapplied' || (reason === 'missing' && isDefinedInConfig(entry)))
-    return <Command text={applyCommand(env)} />
+  if (reason === 'missing' && entry.source !== 'Vault') return <Command text={applyCommand(env)} />
   const verb = reason === 'deleted' ? 'Restore' : 'Add'
   return (
     <a href={entryAddress(env, entry)} aria-label={`${verb} ${entry.id} in ${env}`}>
@@ -100,10 +103,33 @@ function Fix({ env, entry, reason }: Gap) {
   )
 }
 
+export function needLine(need: Listing['needs'][number] & { readonly env: string }) {
+  const { env, kind, id, users, scannedAt, isDeleted } = need
+  const verb = isDeleted ? 'Restore' : 'Add'
+  return (
+    <div>
+      <code>{id}</code> <small>{kind}</small>
+      <p class="gap">
+        <span class="warn">
+          Used by {users}, but {isDeleted ? 'deleted' : 'not in Vault'} in {env}
+        </span>
+        <a href={entryAddress(env, need)} aria-label={`${verb} ${id} in ${env}`}>
+          {verb}
+        </a>
+      </p>
+      <small>
+        Airflow may still find this id in its database or environment. DAG code scanned{' '}
+        {agoText(Date.now() - scannedAt)}.
+      </small>
+    </div>
+  )
+}
+
 export function changeLine(batch: Batch) {
-  const [{ env, entry, action, at, by, via, fields }] = batch
+  const [entry] = batch
+  const { env, action, at, by, via, fields } = entry
   const entries = entriesOf(batch)
-  const verb = batch.every((one) => one.action === action) ? action : 'changed'
+  const verb = batch.every((one) => one.action === action) ? action : 'updated'
   return (
     <>
       <div>
@@ -120,8 +146,7 @@ export function changeLine(batch: Batch) {
             <p class="names">
               {entries.slice(0, MAX_NAMES).map((one) => (
                 <span>
-                  <EntryLink env={env} entry={one} />{' '}
-                  <small>{batch.find((change) => change.entry === one)?.fields}</small>
+                  <EntryLink env={env} entry={one} /> <small>{one.fields}</small>
                 </span>
               ))}
               {entries.length > MAX_NAMES && <span>and {entries.length - MAX_NAMES} more</span>}

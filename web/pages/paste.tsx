@@ -1,59 +1,44 @@
 /** The "Paste .env" dialog: previews how each line will be imported before anything is written. */
-import { useMemo, useState } from 'preact/hooks'
-import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { inStoredForm } from '../model/checks.ts'
-import type { Entry } from '../model/entry.ts'
-import { dataOf, fieldsOf } from '../model/fields.ts'
-import { readPasted } from '../model/paste.ts'
-import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
-import { Dialog } from '../parts/dialog.tsx'
-import { useAction } from '../parts/hooks.ts'
-import { ErrorNotice } from '../parts/notices.tsx'
-import { type WritableEnvironments, useDestination } from '../parts/destination.tsx'
-import { readEntrySnapshot } from '../vault/catalogs.ts'
-import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
-import { preparePatch, prepareReplace, type Write } from '../vault/writes.ts'
-import { entryCount } from '../format.ts'
+import { useMemo, useRef, useState } from 'preact/hooks'
+import type { EntryName } from '../../src/features/ui/routes/action.ts'
+import type { EntryChange } from '../../src/features/ui/routes/change.ts'
 import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
+import { entryCount, sentence } from '../format.ts'
+import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
+import { type Destinations, useDestination } from '../parts/destination.tsx'
+import { Dialog } from '../parts/dialog.tsx'
+import { useLoad } from '../parts/hooks.ts'
+import { ErrorNotice, Prose } from '../parts/notices.tsx'
+import { ask } from '../vault/api.ts'
+import { pause } from '../vault/pause.ts'
 
 const EXAMPLE = 'API_KEY=…\nAIRFLOW_CONN_ORDERS=postgres://app:password@db:5432/orders\nAIRFLOW_VAR_REGION=eu-west-1'
 
-export function Paste({
-  places,
-  onClose,
-  onReview,
-}: {
-  places: WritableEnvironments
-  onClose: () => void
-  onReview: (writes: Write[]) => void
-}) {
-  const { env, catalogs, catalog, controls } = useDestination(places)
+interface PasteProps extends Destinations {
+  readonly onClose: () => void
+  readonly onReview: (env: string, change: EntryChange) => void
+}
+
+/** How long the preview waits for more typing. */
+const PAUSE_MS = 200
+
+export function Paste({ onClose, onReview, ...destinations }: PasteProps) {
+  const { env, project, controls } = useDestination(destinations)
   const [text, setText] = useState('')
   const [secret, setSecret] = useState('')
-  const { run, error, isBusy } = useAction()
-  const lines = useMemo(() => readPasted(text, catalogs, catalog, secret.trim()), [text, catalog, secret])
-  const taken = lines.filter((line) => 'entry' in line)
-  const targets = [...new Map(taken.map((line) => [line.entry.path, line])).values()]
-  const prepare = async () => {
-    onReview(
-      await mapBounded(targets, MAX_PARALLEL_REQUESTS, async ({ entry }) => {
-        const seen = await readEntrySnapshot(env, entry)
-        const own = taken.filter((line) => line.entry.path === entry.path)
-        const isPart = ({ field }: (typeof own)[number]) => entry.kind === 'secret' || field !== undefined
-        const parts = own.filter(isPart)
-        const patch = new Map(parts.flatMap(({ data }) => [...fieldsOf(data)]))
-        const whole = own.findLast((line) => !isPart(line))?.data
-        if (whole === undefined) return preparePatch(seen, patch)
-        return prepareReplace(
-          seen,
-          patch.size === 0 ? whole : dataOf([...fieldsOf(inStoredForm(entry, whole)), ...patch]),
-        )
-      }),
-    )
-  }
+  const request = useMemo(() => ({ text, project: project.name, secret: secret.trim() }), [text, project, secret])
+  const newest = useRef(request)
+  newest.current = request
+  const preview = useLoad(async () => {
+    await pause(PAUSE_MS)
+    return { request, lines: text === '' || newest.current !== request ? [] : await ask(env, 'paste', request) }
+  }, [env, request])
+  const lines = preview.value?.lines ?? []
+  const targets = new Set(lines.flatMap((line) => ('entry' in line ? `${line.entry.kind} ${line.entry.id}` : [])))
+  const isReady = preview.value?.request === request && targets.size > 0
   return (
     <Dialog title="Paste .env" onClose={onClose}>
-      <Form onSubmit={() => targets.length > 0 && run(prepare)}>
+      <Form onSubmit={() => isReady && onReview(env, { action: 'paste', ...request })}>
         {controls}
         <div class="field">
           <label for="lines">Lines</label>
@@ -95,17 +80,23 @@ export function Paste({
                   <td>
                     <code>{line.name}</code>
                   </td>
-                  {'entry' in line ? <Target {...line} /> : <td class="quiet">Skipped. {line.leftOut}</td>}
+                  {'entry' in line ? (
+                    <Target {...line} />
+                  ) : (
+                    <td class="quiet">
+                      Skipped. <Prose text={sentence(line.leftOut)} />
+                    </td>
+                  )}
                 </tr>
               ))}
             </tbody>
           </table>
         )}
-        <ErrorNotice error={error} owner={catalog.owner} />
+        <ErrorNotice error={preview.error} owner={project.owner} />
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
-          <Button look="main" isBusy={isBusy || targets.length === 0}>
-            {targets.length === 0 ? 'Review' : `Review ${entryCount(targets.length)}`}
+          <Button look="main" isBusy={!isReady}>
+            {targets.size === 0 ? 'Review' : `Review ${entryCount(targets.size)}`}
           </Button>
         </div>
       </Form>
@@ -113,9 +104,10 @@ export function Paste({
   )
 }
 
-function Target({ name, entry, field }: { name: string; entry: Entry; field?: string }) {
+function Target({ name, entry, field }: { name: string; entry: EntryName; field: string | undefined }) {
   if (isEnvVarEntry(entry)) return <td>environment variable</td>
-  const part = field !== undefined && field !== name ? `${field} of` : entry.kind === 'secret' ? 'field of' : entry.kind
+  const part =
+    field === name ? 'field of' : field === undefined || entry.kind === 'variable' ? entry.kind : `${field} of`
   return (
     <td>
       {part} <code>{entry.id}</code>

@@ -1,39 +1,38 @@
 /** The dialog for one access change: its form, the review of its steps, and the result. */
 import { useState } from 'preact/hooks'
-import { CommandError } from '../../src/base/findings/failure.ts'
-import { isLoopbackHost } from '../../src/base/text/loopback.ts'
-import type { PersonOutcome } from '../../src/core/people/person.ts'
-import { VaultError } from '../../src/vault/index.ts'
-import { commandOf, type PeopleRequest } from '../model/people.ts'
+import { isLoopbackHost } from '../../src/base/text/index.ts'
+import type { ApiReply } from '../../src/features/ui/actions.ts'
+import type { Warning } from '../../src/features/ui/routes/action.ts'
+import type { GrantRequest, GrantResult, Grantee, PeopleScreen } from '../../src/features/ui/routes/people.ts'
+import { capitalized, messageOf } from '../format.ts'
+import { commandOf } from '../model/people.ts'
 import { Button, Form } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useAction } from '../parts/hooks.ts'
 import { Command, Notice, Prose } from '../parts/notices.tsx'
-import { type PeoplePlan, planRequest, type Warning } from '../vault/people.ts'
-import { messageOf } from '../format.ts'
-import { type Choices, DraftFields, draftOf, requestOf, type Task } from './people-form.tsx'
+import { askWithWarnings } from '../vault/api.ts'
+import { isRequestFailure } from '../vault/request.ts'
+import { DraftFields, type Task, draftOf, requestOf } from './people-form.tsx'
 import { InviteLink } from './people-link.tsx'
 
 interface ChangeProps {
   readonly env: string
   readonly task: Task
-  readonly choices: Choices
+  readonly choices: PeopleScreen
   readonly onWritten: () => void
   readonly onClose: () => void
 }
 
 type Stage =
   | { readonly name: 'form' }
-  /** `failedAt` is the index of the step that failed. */
-  | { readonly name: 'review'; readonly plan: PeoplePlan; readonly failedAt?: number }
-  | { readonly name: 'done'; readonly outcome: PersonOutcome; readonly warnings: readonly Warning[] }
+  | (ApiReply<GrantResult> & { readonly name: 'review' | 'failed' | 'done'; readonly request: GrantRequest })
 
 const CONFIRM = { invite: 'Create invite', 'add-group': 'Grant access', change: 'Change roles', link: 'Create link' }
 
 export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeProps) {
   const { action, holder } = task
   const [draft, setDraft] = useState(() => draftOf(task, choices))
-  const [request, setRequest] = useState<PeopleRequest>()
+  const [request, setRequest] = useState<Grantee>()
   const [stage, setStage] = useState<Stage>({ name: 'form' })
   const { run, isBusy, error } = useAction()
   const name = holder?.name ?? draft.name.trim()
@@ -46,40 +45,39 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   }[action]
   const close = () => isBusy || onClose()
 
-  // Plans the steps of the access change. After a failure, this function runs again and plans the remaining steps from
-  // Vault's current state.
+  // After a failure, this runs again and returns the steps that remain.
   const review = async () => {
     const asked = requestOf(task, draft)
     setRequest(asked)
-    const plan = await planRequest(env, asked)
-    setStage({ name: 'review', plan: { ...plan, steps: plan.steps.filter(({ says }) => says.length > 0) } })
+    const reply = await askWithWarnings(env, 'grant', asked)
+    const confirm = { digests: [reply.result.digest], attempt: crypto.randomUUID() }
+    setStage({ ...reply, name: 'review', request: { ...asked, confirm } })
   }
-  const write = async (plan: PeoplePlan) => {
-    const reviewed = plan.warnings.length
-    let index = 0
+  const write = async (reviewed: Exclude<Stage, { name: 'form' }>) => {
     try {
-      for (const step of plan.steps) {
-        await step.take()
-        index += 1
-      }
-      setStage({ name: 'done', outcome: plan.outcome(), warnings: plan.warnings.slice(reviewed) })
+      const { result, warnings } = await askWithWarnings(env, 'grant', reviewed.request)
+      if (result.outcome === 'declined')
+        throw new Error('Their access has changed since this review, so nothing was done.')
+      const news = warnings.filter(({ text }) => !reviewed.warnings.some((one) => one.text === text))
+      setStage({ ...reviewed, name: 'done', result, warnings: news })
     } catch (failure) {
-      setStage({ name: 'review', plan, failedAt: index })
+      // After a lost reply, the same request returns that reply.
+      if (!isRequestFailure(failure, 'lost')) setStage({ ...reviewed, name: 'failed' })
       throw failure
     } finally {
       onWritten()
     }
   }
 
-  const hasFailed = stage.name === 'review' && stage.failedAt !== undefined
+  const hasFailed = stage.name === 'failed'
+  const isKnown =
+    action === 'invite' &&
+    choices.people?.holders.some((one) => one.kind === 'person' && one.name === name.toLowerCase())
   const url = isLoopbackHost(location.hostname) ? undefined : location.origin
   const failure = error !== undefined && (
     <>
-      <Message
-        tone="bad"
-        of={{ text: messageOf(error), hint: error instanceof CommandError ? error.hint : undefined }}
-      />
-      {request && (hasFailed || needsCommand(error)) && (
+      <Message tone="bad" of={{ text: messageOf(error) }} />
+      {request && (hasFailed || isRequestFailure(error, 'denied')) && (
         <p>
           {hasFailed ? 'Review the remaining steps, or finish the change with' : 'The command for this change is'}{' '}
           <Command text={commandOf(env, request, url)} />
@@ -89,7 +87,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   )
   return (
     // Changing `key` remounts the dialog at each stage. Remounting moves the focus to the dialog's first control.
-    <Dialog key={stage.name} title={title} onClose={isBusy ? undefined : onClose}>
+    <Dialog key={hasFailed ? 'review' : stage.name} title={title} onClose={isBusy ? undefined : onClose}>
       {stage.name === 'form' && (
         <Form onSubmit={() => run(review)}>
           {action === 'remove' ? (
@@ -113,15 +111,15 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
           </div>
         </Form>
       )}
-      {stage.name === 'review' && (
+      {(stage.name === 'review' || stage.name === 'failed') && (
         <>
-          {action === 'invite' && !stage.plan.invites && (
+          {isKnown && (
             <Notice tone="warn">
               {name} already has an account, so no link is created. To send them a link, use “New link”.
             </Notice>
           )}
-          <Steps plan={stage.plan} failedAt={stage.failedAt} />
-          {stage.plan.warnings.map((warning) => (
+          <Steps steps={stage.result.steps} />
+          {stage.warnings.map((warning) => (
             <Message key={warning.text} tone="warn" of={warning} />
           ))}
           {failure}
@@ -129,13 +127,13 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
             <Button onClick={hasFailed ? close : () => run(async () => setStage({ name: 'form' }))}>
               {hasFailed ? 'Close' : 'Back'}
             </Button>
-            {stage.plan.steps.length > 0 && (
-              <Button look="main" isBusy={isBusy} onClick={() => run(hasFailed ? review : () => write(stage.plan))}>
+            {stage.result.steps.length > 0 && (
+              <Button look="main" isBusy={isBusy} onClick={() => run(hasFailed ? review : () => write(stage))}>
                 {hasFailed
                   ? 'Review remaining steps'
                   : action === 'remove'
                     ? 'Remove'
-                    : CONFIRM[action === 'invite' && !stage.plan.invites ? 'change' : action]}
+                    : CONFIRM[isKnown ? 'change' : action]}
               </Button>
             )}
           </div>
@@ -143,16 +141,16 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
       )}
       {stage.name === 'done' && (
         <>
-          {stage.outcome.link ? (
-            <InviteLink env={env} name={name} link={stage.outcome.link} />
+          {stage.result.link ? (
+            <InviteLink env={env} name={name} link={stage.result.link} />
           ) : (
             <p role="status">
               {action === 'remove' ? `${name} was removed.` : `The roles of ${name} were changed.`}{' '}
-              {stage.outcome.sessions === 'ended' && 'Their sessions have ended.'}
+              {stage.result.sessions === 'ended' && 'Their sessions have ended.'}
             </p>
           )}
           {stage.warnings.map((warning) => (
-            <Message key={warning.text} tone={stage.outcome.sessions === 'left' ? 'bad' : 'warn'} of={warning} />
+            <Message key={warning.text} tone={stage.result.sessions === 'left' ? 'bad' : 'warn'} of={warning} />
           ))}
           <div class="actions">
             <Button onClick={close}>Close</Button>
@@ -163,33 +161,17 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   )
 }
 
-/**
- * Returns whether the user must make this change with the CLI. The web UI cannot make a change that needs the audit
- * log, or that needs more permissions than the signed-in user has.
- */
-function needsCommand(error: unknown): boolean {
-  return (
-    (error instanceof CommandError || error instanceof VaultError) &&
-    ['people-needs-administrator', 'administrator-needed', 'vault-denied'].includes(error.code)
-  )
-}
-
-function Steps({ plan: { steps }, failedAt }: { plan: PeoplePlan; failedAt: number | undefined }) {
+function Steps({ steps }: { steps: readonly string[] }) {
   if (steps.length === 0) return <p>Nothing to change: they already have this role.</p>
   return (
     <ul class="people-steps" aria-label="Steps">
-      {steps.flatMap(({ says }, index) =>
-        says.map((text) => (
-          <li key={text}>
-            <span>{capitalized(text)}</span>
-            {failedAt !== undefined && (
-              <span class={index === failedAt ? 'bad' : 'quiet'}>
-                {index < failedAt ? 'Done' : index === failedAt ? 'Not confirmed' : 'Not started'}
-              </span>
-            )}
-          </li>
-        )),
-      )}
+      {steps.map((text) => (
+        <li key={text}>
+          <span>
+            <Prose text={sentenceCase(text)} />
+          </span>
+        </li>
+      ))}
     </ul>
   )
 }
@@ -201,7 +183,7 @@ function Message({ tone, of: { text, hint } }: { tone: 'warn' | 'bad'; of: Warni
       <div class="people-message">
         {[text, ...(hint === undefined ? [] : [hint])].map((line) => (
           <p key={line}>
-            <Prose text={capitalized(line)} />
+            <Prose text={sentenceCase(line)} />
           </p>
         ))}
       </div>
@@ -210,6 +192,6 @@ function Message({ tone, of: { text, hint } }: { tone: 'warn' | 'bad'; of: Warni
 }
 
 /** Capitalizes a message, unless it starts with a user name followed by "is". */
-function capitalized(text: string): string {
-  return /^\S+ is /.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
+function sentenceCase(text: string): string {
+  return /^\S+ is /.test(text) ? text : capitalized(text)
 }

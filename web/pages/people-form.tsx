@@ -1,13 +1,14 @@
 /** The form for assigning a role to a user or group. */
-import type { Holder } from '../../src/core/people/list.ts'
-import { PERSON_ROLES, type PersonRole } from '../../src/hub/access/people-roles.ts'
-import type { PeopleRequest } from '../model/people.ts'
+import type { ListedHolder } from '../../src/features/people/people.ts'
+import type { Grantee } from '../../src/features/ui/routes/people.ts'
+import { PERSON_ROLES } from '../../src/hub/access/people-roles.ts'
+import type { PersonRole } from '../../src/hub/index.ts'
 import { Field, Select } from '../parts/controls.tsx'
 import { ROLE_TEXT } from '../parts/roles.tsx'
 
 export type Task =
   | { readonly action: 'invite' | 'add-group'; readonly holder?: undefined }
-  | { readonly action: 'change' | 'link' | 'remove'; readonly holder: Holder }
+  | { readonly action: 'change' | 'link' | 'remove'; readonly holder: ListedHolder }
 
 export interface Choices {
   readonly projects: readonly string[]
@@ -46,7 +47,7 @@ export function draftOf({ holder }: Task, { oidcMounts }: Choices): Draft {
   }
 }
 
-export function requestOf({ action, holder }: Task, draft: Draft): PeopleRequest {
+export function requestOf({ action, holder }: Task, draft: Draft): Grantee {
   const { role, isAll, keepsOthers, mount } = draft
   const name = holder?.name ?? draft.name.trim()
   const validHours = action === 'invite' || action === 'link' ? VALID_HOURS[draft.valid] : undefined
@@ -56,7 +57,7 @@ export function requestOf({ action, holder }: Task, draft: Draft): PeopleRequest
   const change =
     action === 'remove'
       ? ({ kind: 'remove' } as const)
-      : ({ kind: action === 'change' && !keepsOthers ? 'change' : 'add', role, projects } as const)
+      : ({ kind: action === 'change' && (isAll || !keepsOthers) ? 'change' : 'add', role, projects } as const)
   return action === 'add-group' || holder?.kind === 'group'
     ? { of: 'group', name, change, mount }
     : { of: 'person', name, change, validHours }
@@ -143,7 +144,7 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
           />
         ))}
       </fieldset>
-      {action === 'change' && (
+      {action === 'change' && !draft.isAll && (
         <LabeledCheckbox
           label="Keep their roles in other projects"
           isOn={draft.keepsOthers}

@@ -3,21 +3,21 @@
  * is hidden after two minutes.
  */
 import { useState } from 'preact/hooks'
-import { isLoopbackHost } from '../../src/base/text/loopback.ts'
-import type { PersonOutcome } from '../../src/core/people/person.ts'
+import { isLoopbackHost } from '../../src/base/text/index.ts'
+import type { GrantResult } from '../../src/features/ui/routes/people.ts'
+import { MINUTE, timeText } from '../format.ts'
 import { Button } from '../parts/controls.tsx'
 import { useAction, useNow, useWindowEvent } from '../parts/hooks.ts'
-import { Command, Notice, ErrorNotice } from '../parts/notices.tsx'
+import { Command, ErrorNotice, Notice } from '../parts/notices.tsx'
 import { Copied, Countdown } from '../parts/values.tsx'
-import { kindOf } from '../vault/people.ts'
-import { MINUTE, timeText } from '../format.ts'
+import { environmentOf } from '../vault/site.ts'
 
 const SHOWN_FOR = 2 * MINUTE
 
 interface LinkProps {
   readonly env: string
   readonly name: string
-  readonly link: NonNullable<PersonOutcome['link']>
+  readonly link: NonNullable<GrantResult['link']>
 }
 
 export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
@@ -28,7 +28,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
   // Check the current time instead of setting a timeout, because timers pause while the machine sleeps.
   const isShown = useNow(1000) < until
   const isLocal = isLoopbackHost(location.hostname)
-  const isLocalVault = kindOf(env) === 'embedded' || kindOf(env) === 'service'
+  const isLocalVault = ['embedded', 'service'].includes(environmentOf(env).kind)
   return (
     <>
       <p>
@@ -36,11 +36,8 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
       </p>
       {isShown ? (
         <div class="invite-link">
-          <code translate={false}>{url.reveal()}</code>
-          <Button
-            look="main"
-            onClick={() => run(() => navigator.clipboard.writeText(url.reveal()).then(() => setCopied(true)))}
-          >
+          <code translate={false}>{url}</code>
+          <Button look="main" onClick={() => run(() => navigator.clipboard.writeText(url).then(() => setCopied(true)))}>
             Copy link
           </Button>
           <small>
@@ -60,15 +57,15 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
             : 'They can accept the invite with the command below.'}
         </Notice>
       )}
-      <div class="field">
-        <p class="quiet">
-          To accept the invite without a browser, they can run this in a clone of the hub’s repository and paste the
-          link:
-        </p>
-        <Command
-          text={`${isLocalVault ? `export VAULT_ADDR=${location.origin}/env/${env}; ` : ''}plenum login --invite -e ${env}`}
-        />
-      </div>
+      {!isLocalVault && (
+        <div class="field">
+          <p class="quiet">
+            To accept the invite without a browser, they can run this in a clone of the hub’s repository and paste the
+            link:
+          </p>
+          <Command text={`plenum login --invite -e ${env}`} />
+        </div>
+      )}
     </>
   )
 }

@@ -3,33 +3,36 @@
  * remove them.
  */
 import { useState } from 'preact/hooks'
-import type { Holder } from '../../src/core/people/list.ts'
+import type { ListedHolder } from '../../src/features/people/people.ts'
+import type { PeopleScreen } from '../../src/features/ui/routes/people.ts'
 import { PERSON_ROLES } from '../../src/hub/access/people-roles.ts'
-import { ADMINISTRATORS } from '../../src/hub/access/sign-in.ts'
+import { ADMINISTRATORS } from '../../src/hub/index.ts'
 import { addressOf, go } from '../address.ts'
 import { Button, Search, Select } from '../parts/controls.tsx'
 import { useLoad, useTitle } from '../parts/hooks.ts'
-import { Ignored } from '../parts/ignored.tsx'
 import { Notice, Pending } from '../parts/notices.tsx'
 import { RoleLegend } from '../parts/roles.tsx'
-import { kindOf, readPeopleScreen } from '../vault/people.ts'
-import { ENVIRONMENTS } from '../vault/site.ts'
+import { ask } from '../vault/api.ts'
+import { ENVIRONMENTS, environmentOf } from '../vault/site.ts'
 import { ChangeDialog } from './people-change.tsx'
 import type { Task } from './people-form.tsx'
 
-type Screen = Awaited<ReturnType<typeof readPeopleScreen>>
-
-const TYPES = { person: 'Person', administrator: 'Cluster administrator', group: 'SSO group' }
+const TYPES = {
+  person: 'Person',
+  administrator: 'Cluster administrator',
+  group: 'SSO group',
+  external: 'Granted outside Plenum',
+}
 
 export function People({ env }: { env: string }) {
   useTitle('People')
-  const loaded = useLoad(() => readPeopleScreen(env))
+  const loaded = useLoad(() => ask(env, 'people', {}))
   const [find, setFind] = useState('')
   const [task, setTask] = useState<Task>()
   const screen = loaded.value
   // `confined` means that Plenum may not change access in this Vault. Only Vault's administrator can. The dialogs still
   // open, but their last step shows what to request from the administrator.
-  const start = screen && (screen.mayManage || kindOf(env) === 'confined') ? setTask : undefined
+  const start = screen && (screen.mayManage || environmentOf(env).kind === 'confined') ? setTask : undefined
   return (
     <>
       <h1 class="unseen">People</h1>
@@ -53,14 +56,13 @@ export function People({ env }: { env: string }) {
       <Pending of={loaded} />
       {screen && (
         <>
-          <Ignored env={env} />
           <Limits env={env} screen={screen} />
-          {screen.people !== 'hidden' && (
+          {screen.people !== undefined && (
             <Holders env={env} screen={screen} holders={screen.people.holders} find={find} start={start} />
           )}
           <RoleLegend />
           <p class="quiet">
-            {screen.people !== 'hidden' &&
+            {screen.people !== undefined &&
               'This list does not show which invites are pending, because Vault does not report whether a link was used. '}
             <a href={addressOf(`${env}/access`)}>Access</a> also covers Airflow, pipelines and policies assigned outside
             Plenum.
@@ -80,33 +82,31 @@ export function People({ env }: { env: string }) {
   )
 }
 
-function Limits({ env, screen: { people, mayManage } }: { env: string; screen: Screen }) {
+function Limits({ env, screen: { people, mayManage } }: { env: string; screen: PeopleScreen }) {
   const unlisted = (mount: string) =>
     mount === '*'
       ? 'SSO groups and cluster administrators'
       : `${mount === ADMINISTRATORS.mount ? 'cluster administrators' : 'SSO groups'} (auth/${mount})`
   return (
     <>
-      {people === 'hidden' && (
+      {people === undefined && (
         <Notice>You cannot list the users in {env}. This requires a role in all projects or the operator role.</Notice>
       )}
       {!mayManage &&
-        (kindOf(env) === 'confined' ? (
+        (environmentOf(env).kind === 'confined' ? (
           <Notice>
             In {env}, only Vault’s administrator can change who has access. You can prepare a change here and send the
             listed steps to the administrator.
           </Notice>
         ) : (
-          people !== 'hidden' && (
+          people !== undefined && (
             <Notice>Read-only: you need the operator role to invite, change or remove users.</Notice>
           )
         ))}
-      {people !== 'hidden' && (
-        <p class="quiet">
-          To list access that was granted outside Plenum, run <code>plenum people</code>.
-        </p>
+      {people !== undefined && people.unchecked.length > 0 && (
+        <p class="quiet">Not searched for access that was granted outside Plenum: {people.unchecked.join(', ')}.</p>
       )}
-      {people !== 'hidden' && people.hidden.length > 0 && (
+      {people !== undefined && people.hidden.length > 0 && (
         <Notice tone="warn">
           This list may be incomplete: only Vault’s administrator can see {people.hidden.map(unlisted).join(' and ')}.
         </Notice>
@@ -117,13 +117,13 @@ function Limits({ env, screen: { people, mayManage } }: { env: string; screen: S
 
 interface HoldersProps {
   readonly env: string
-  readonly screen: Screen
-  readonly holders: readonly Holder[]
+  readonly screen: PeopleScreen
+  readonly holders: readonly ListedHolder[]
   readonly find: string
   readonly start: ((task: Task) => void) | undefined
 }
 
-function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: HoldersProps) {
+function Holders({ env, screen: { signedIn, self }, holders, find, start }: HoldersProps) {
   const rows = holders.filter((holder) =>
     [holder.name, TYPES[holder.kind], ...rolesOf(holder).flat()]
       .join(' ')
@@ -148,7 +148,7 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
           <th>Name</th>
           <th>Type</th>
           <th>Roles</th>
-          {signedIn !== 'hidden' && <th>Session</th>}
+          {signedIn !== undefined && <th>Session</th>}
           {start && (
             <th>
               <span class="unseen">Actions</span>
@@ -159,7 +159,7 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
       <tbody>
         {rows.map((holder) => {
           const { kind, mount, name } = holder
-          const isSelf = kind === 'person' && isOwn(name)
+          const isSelf = kind === 'person' && name === self
           const roles = rolesOf(holder)
           const action = (text: string, label: string, what: 'change' | 'link' | 'remove') => (
             <Button look="link" label={label} onClick={() => start?.({ action: what, holder })}>
@@ -167,9 +167,10 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
             </Button>
           )
           return (
-            <tr key={`${mount}/${name}`}>
+            <tr key={`${kind}/${mount}/${name}`}>
               <th scope="row">
-                <code>{name}</code> {isSelf && <span class="tag">you</span>}
+                <code>{name}</code> {isSelf && <span class="tag">you</span>}{' '}
+                {holder.isRevoked && <span class="tag bad">revoked</span>}
               </th>
               <td class="quiet">{TYPES[kind]}</td>
               <td class="roles">
@@ -180,13 +181,15 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
                 ))}
                 {roles.length === 0 && <span class="quiet">No role</span>}
               </td>
-              {signedIn !== 'hidden' && (
+              {signedIn !== undefined && (
                 <td class="quiet">{kind === 'person' && (signedIn.includes(name) ? 'Signed in' : 'Not signed in')}</td>
               )}
               {start && (
                 <td class="end">
                   {isSelf ? (
                     <span class="quiet">Only another administrator can change your access</span>
+                  ) : kind === 'external' ? (
+                    <code class="quiet">{holder.path}</code>
                   ) : (
                     <>
                       {kind !== 'administrator' && action('Change roles', `Change roles of ${name}`, 'change')}
@@ -204,7 +207,7 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
   )
 }
 
-function rolesOf({ grants, otherPolicies }: Holder): (readonly [role: string, where: string])[] {
+function rolesOf({ grants, otherPolicies }: ListedHolder): (readonly [role: string, where: string])[] {
   return [
     ...PERSON_ROLES.toReversed().flatMap((role) => {
       const projects = grants.filter((grant) => grant.role === role).map(({ project }) => project ?? 'all projects')

@@ -3,19 +3,18 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import { addressOf, destination, idToken, parameter, replace, setParameter, takeWrapped } from '../address.ts'
 import { Button, Choice, Field, Form, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
-import { Command, Pending, ErrorNotice } from '../parts/notices.tsx'
-import { isLocal, localStoreOf } from '../vault/local.ts'
+import { Command, ErrorNotice, Pending } from '../parts/notices.tsx'
 import { prefer, sessions } from '../vault/session.ts'
 import {
-  startSsoSignIn,
+  type SignInMethod,
+  defaultSignInMethods,
   finishSsoSignIn,
+  listSignInMethods,
   signIn,
   signInWithLink,
-  defaultSignInMethods,
-  type SignInMethod,
-  listSignInMethods,
+  startSsoSignIn,
 } from '../vault/sign-in.ts'
-import { ENVIRONMENTS, hubIn, site } from '../vault/site.ts'
+import { ENVIRONMENTS, environmentOf, site } from '../vault/site.ts'
 
 const METHOD_LABELS = { userpass: 'Password', oidc: 'SSO', token: 'Token', approle: 'AppRole' }
 
@@ -50,14 +49,12 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
     if (isDone) queueMicrotask(proceed)
   }, [isDone])
   if (arrival.isBusy || isArriving || isDone) return <Pending of={{}} />
-  const store = localStoreOf(env)
+  const store = environmentOf(env).store
   return (
     <div class="door stack">
       <div>
         <h1>Sign in to {site.hub}</h1>
-        {store === undefined && (
-          <code class="quiet">{site.environments.find(({ name }) => name === env)?.address}</code>
-        )}
+        {store === undefined && <code class="quiet">{environmentOf(env).address}</code>}
       </div>
       <ErrorNotice error={arrival.error}>
         {sessions.has(env) && <a href={destination(wanted)}>Continue as {sessions.get(env)?.name}</a>}
@@ -88,7 +85,7 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
  * tab.
  */
 export function SignInCommand({ env }: { env: string }) {
-  if (!isLocal) return null
+  if (!site.isLocal) return null
   return (
     <div class="by-command">
       <p>To sign in with the credentials that the CLI uses, run:</p>
@@ -117,7 +114,7 @@ export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }
   const { type, mount } = method
   const [name, setName] = useState('')
   const [secret, setSecret] = useState('')
-  const [role, setRole] = useState(hubIn(env).oidcRole)
+  const [role, setRole] = useState(environmentOf(env).oidcRole)
   const { run, isBusy, error } = useAction()
   const submit = () =>
     run(() =>

@@ -3,13 +3,15 @@
  * after the user chooses a password, so just opening the link does not use it up.
  */
 import { useRef, useState } from 'preact/hooks'
-import { addressOf, replace, takeWrapped } from '../address.ts'
+import { addressOf, invitedUser, replace, takeWrapped } from '../address.ts'
 import { Button, Field, Form } from '../parts/controls.tsx'
 import { useAction, useTitle } from '../parts/hooks.ts'
-import { Notice, ErrorNotice } from '../parts/notices.tsx'
-import { requestVault, sessions } from '../vault/session.ts'
-import { signIn, unwrap } from '../vault/sign-in.ts'
-import { hubIn, site } from '../vault/site.ts'
+import { ErrorNotice, Notice } from '../parts/notices.tsx'
+import { isRequestFailure, send } from '../vault/request.ts'
+import { sessions, tokenFor } from '../vault/session.ts'
+import { SignInRefused, signIn, unwrap } from '../vault/sign-in.ts'
+import { environmentOf, site, vaultIdOf } from '../vault/site.ts'
+import { readStored, store } from '../vault/tab-storage.ts'
 
 const MIN_PASSWORD_LENGTH = 12
 /** Vault hashes passwords with bcrypt, which accepts at most 72 bytes. */
@@ -17,15 +19,24 @@ const MAX_PASSWORD_BYTES = 72
 
 type FirstLogin = Record<'username' | 'password', string>
 
+/** The link leaves the address bar at once, so this tab keeps it for a reload. */
+function inviteOf(env: string): { readonly wrapped: string | undefined; readonly user: string | undefined } {
+  const wrapped = takeWrapped()
+  if (wrapped !== null) store('plenum-invite', { wrapped, user: invitedUser(), vault: vaultIdOf(env) })
+  const stored = readStored('plenum-invite')
+  const text = (value: unknown) => (stored['vault'] === vaultIdOf(env) && typeof value === 'string' ? value : undefined)
+  return { wrapped: wrapped ?? text(stored['wrapped']), user: invitedUser() ?? text(stored['user']) }
+}
+
 export function Welcome({ env }: { env: string }) {
   useTitle('Welcome')
-  const [wrapped] = useState(takeWrapped)
+  const [{ wrapped, user }] = useState(() => inviteOf(env))
   const [password, setPassword] = useState('')
   const [again, setAgain] = useState('')
   // Keep the unwrapped credentials for retries, because the link's token can be unwrapped only once.
   const first = useRef<FirstLogin>(null)
   const { run, isBusy, error } = useAction()
-  if (wrapped === null) {
+  if (wrapped === undefined) {
     return (
       <div class="door stack">
         <h1>This invite link is incomplete</h1>
@@ -43,9 +54,16 @@ export function Welcome({ env }: { env: string }) {
       throw new Error(`The password is too long: the limit is ${MAX_PASSWORD_BYTES} bytes.`)
     if (password !== again) throw new Error('The passwords do not match.')
     first.current ??= (await unwrap<FirstLogin>(env, wrapped)).data
+    store('plenum-invite')
     const { username } = first.current
-    await signIn(env, 'userpass', hubIn(env).userpass, username, first.current.password)
-    await requestVault(env, 'POST', `auth/${hubIn(env).userpass}/users/${username}/password`, { body: { password } })
+    const { userpass } = environmentOf(env)
+    await signIn(env, 'userpass', userpass, username, first.current.password).catch((cause: unknown) => {
+      if (!(cause instanceof SignInRefused) || isRequestFailure(cause.cause, 'denied')) throw cause
+      throw new Error('This link is no longer valid: a newer link has replaced it, or the account was removed.', {
+        cause,
+      })
+    })
+    await send(env, 'POST', `auth/${userpass}/users/${username}/password`, { token: tokenFor(env), body: { password } })
     replace('/ui/')
   }
   return (
@@ -59,6 +77,12 @@ export function Welcome({ env }: { env: string }) {
           You are signed in as {sessions.get(env)?.name}. If this invite is for someone else, do not continue: it would
           use up their link.
         </Notice>
+      )}
+      {user && (
+        <div class="field">
+          <label for="user">Username</label>
+          <input id="user" autocomplete="username" value={user} readOnly />
+        </div>
       )}
       <Field
         label="New password"

@@ -2,20 +2,21 @@
  * Tests a connection. The test runs in the `plenum ui` process on the user's machine. If the web UI is hosted
  * elsewhere, this component shows the equivalent CLI command instead.
  */
+import { shellQuote } from '../../src/airflow/index.ts'
 import { useEffect, useState } from 'preact/hooks'
-import { shellQuote } from '../../src/airflow/settings.ts'
-import type { UiTestResult } from '../../src/hub/formats/ui-format.ts'
-import type { Entry, History } from '../model/entry.ts'
-import { readHistory } from '../vault/kv.ts'
-import { isLocal, runLocally } from '../vault/local.ts'
-import { agoText, MINUTE, timeText } from '../format.ts'
+import type { TestResult } from '../../src/features/ui/routes/checks.ts'
+import type { EntryView } from '../../src/features/ui/routes/entry.ts'
+import { MINUTE, agoText, timeText } from '../format.ts'
+import { entryName } from '../model/entry.ts'
+import { ask } from '../vault/api.ts'
+import { site } from '../vault/site.ts'
 import { Button } from './controls.tsx'
 import { useAction, useNow, useWindowEvent } from './hooks.ts'
-import { Command, Prose, ErrorNotice } from './notices.tsx'
+import { Command, ErrorNotice, Prose } from './notices.tsx'
 
 interface Props {
   readonly env: string
-  readonly entry: Entry
+  readonly entry: EntryView
 }
 
 const HEADINGS = {
@@ -31,7 +32,7 @@ const HEADINGS = {
  */
 export function ConnectionTest({ env, entry }: Props) {
   if (entry.kind !== 'connection') return null
-  if (isLocal) return <LocalTest key={`${env}/${entry.path}`} env={env} entry={entry} />
+  if (site.isLocal) return <LocalTest key={`${env}/${entry.path}`} env={env} entry={entry} />
   return (
     <div class="connection-test">
       <small>Test this connection from a machine that can reach Airflow or the host:</small>
@@ -40,17 +41,21 @@ export function ConnectionTest({ env, entry }: Props) {
   )
 }
 
-interface Tested extends UiTestResult {
-  readonly version: History
+type Version = EntryView['written']
+
+interface Tested extends TestResult {
+  readonly version: NonNullable<Version>
   readonly testedAt: number
 }
 
-/**
- * Compares the write time as well as the version number, because version numbers restart when a path is removed and
- * created again.
- */
-function isSameVersion(one: History, other: History | undefined): boolean {
-  return other?.state === 'there' && one.number === other.number && one.at === other.at
+/** Compares the write time too, because version numbers restart when a path is removed and created again. */
+function isSameVersion(one: NonNullable<Version>, other: Version): boolean {
+  return one.version === other?.version && one.at === other.at
+}
+
+async function readVersion({ env, entry }: Props): Promise<Version> {
+  const { state, written } = await ask(env, 'entry', entryName(entry))
+  return state === 'there' ? written : undefined
 }
 
 function LocalTest({ env, entry }: Props) {
@@ -62,16 +67,16 @@ function LocalTest({ env, entry }: Props) {
   const test = async () => {
     setResult(undefined)
     // The test reads the newest version, which may not be the one on screen.
-    const version = await readHistory(env, entry.path)
-    const outcome = await runLocally(env, 'test', { path: entry.path }, leaving.signal)
-    const isCurrent = version !== undefined && isSameVersion(version, await readHistory(env, entry.path))
+    const version = await readVersion({ env, entry })
+    const outcome = await ask(env, 'test', { path: entry.path }, leaving.signal)
+    const isCurrent = version !== undefined && isSameVersion(version, await readVersion({ env, entry }))
     setResult(isCurrent ? { ...outcome, version, testedAt: Date.now() } : 'outdated')
   }
   // The entry may have been changed while the window was in the background, for example from a terminal.
   useWindowEvent('focus', () => {
     if (typeof result === 'object')
       recheck.run(async () => {
-        if (!isSameVersion(result.version, await readHistory(env, entry.path)))
+        if (!isSameVersion(result.version, await readVersion({ env, entry })))
           setResult((now) => (now === result ? 'outdated' : now))
       })
   })
@@ -114,7 +119,7 @@ function Outcome({ status, method, message, address, note, hint, differs, versio
         {!isOnlyReachable && `: ${message}`}
       </p>
       <p class="quiet" title={timeText(testedAt)}>
-        Version {version.number}, tested {agoText(now - testedAt)}
+        Version {version.version}, tested {agoText(now - testedAt)}
         {address && (
           <>
             {' '}
@@ -135,8 +140,8 @@ function Outcome({ status, method, message, address, note, hint, differs, versio
   )
 }
 
-function commandOf({ env, entry: { id, catalog } }: Props): string {
-  const project = catalog?.teams === 'apart' ? ['--project', catalog.project] : []
+function commandOf({ env, entry: { id, isApart, project: name } }: Props): string {
+  const project = isApart && name ? ['--project', name] : []
   // Without `--`, an id that begins with a dash would be parsed as an option.
   return ['plenum', 'test', '-e', env, ...project, ...(id.startsWith('-') ? ['--'] : []), id].map(shellQuote).join(' ')
 }

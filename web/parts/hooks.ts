@@ -1,6 +1,6 @@
 /** Hooks shared by all screens, for loading data, running actions, listening to events and reading the current time. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { isRequestFailure } from '../vault/request.ts'
+import { isPassing, isRequestFailure } from '../vault/request.ts'
 
 export const RETRY_DELAY_MS = 10_000
 
@@ -50,7 +50,7 @@ export function useLoad<Value>(
       (value) => isWanted && setState({ value }),
       (error: unknown) => {
         if (isWanted) setState((before) => ({ ...before, error }))
-        if (isRequestFailure(error, 'unavailable')) setTimeout(() => isWanted && reload(), RETRY_DELAY_MS)
+        if (isPassing(error)) setTimeout(() => isWanted && reload(), RETRY_DELAY_MS)
       },
     )
     return () => {

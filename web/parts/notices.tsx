@@ -1,17 +1,16 @@
 /** Small status components: an age, an environment tag, a command, an error and a loading indicator. */
 import { useEffect, useState } from 'preact/hooks'
-import type { Version } from '../model/entry.ts'
-import { isRequestFailure } from '../vault/request.ts'
+import type { ListedEntry } from '../../src/features/ui/routes/describe.ts'
+import { ageText, messageOf, sentence, timeText } from '../format.ts'
+import { isPassing, isRequestFailure } from '../vault/request.ts'
 import { isSignedInAgain } from '../vault/session.ts'
 import { site } from '../vault/site.ts'
-import { ageText, messageOf, timeText } from '../format.ts'
-import { type WithChildren, Button } from './controls.tsx'
-import { RETRY_DELAY_MS, type Loaded } from './hooks.ts'
+import { Button, type WithChildren } from './controls.tsx'
+import { type Loaded, RETRY_DELAY_MS } from './hooks.ts'
 
-export function Age({ of: version }: { of: Version }) {
-  const { at, by } = version.origin ?? version
+export function Age({ of: { version, at, by } }: { of: NonNullable<ListedEntry['written']> }) {
   return (
-    <span class="age" title={`Version ${version.number}, ${timeText(at)}${by ? `, by ${by}` : ''}`}>
+    <span class="age" title={`Version ${version}, ${timeText(at)}${by ? `, by ${by}` : ''}`}>
       {ageText(Date.now() - at)}
     </span>
   )
@@ -30,6 +29,21 @@ export function Notice({ tone, children }: WithChildren & { tone?: 'warn' | 'bad
     <div class={`notice ${tone ?? ''}`} role={tone === 'bad' ? 'alert' : 'status'}>
       {children}
     </div>
+  )
+}
+
+/** Shows the server's warnings. */
+export function Notices({ texts }: { texts: readonly string[] }) {
+  return (
+    <>
+      {texts.map((text) => (
+        <Notice key={text} tone="warn">
+          <span>
+            <Prose text={sentence(text)} />
+          </span>
+        </Notice>
+      ))}
+    </>
   )
 }
 
@@ -72,7 +86,7 @@ export function ErrorNotice({
   return (
     <Notice tone={isDenied || isRequestFailure(error, 'absent') ? 'warn' : 'bad'}>
       <span>
-        {messageOf(error)} {isDenied && owner && `The entry belongs to ${owner}.`} {children}
+        <Prose text={messageOf(error)} /> {isDenied && owner && `The entry belongs to ${owner}.`} {children}
       </span>
       {isDenied && (
         <Copy
@@ -96,11 +110,7 @@ export function Pending({ of: { value, error } }: { of: Loaded<unknown> }) {
     return () => clearTimeout(timer)
   }, [])
   if (error !== undefined)
-    return (
-      <ErrorNotice error={error}>
-        {isRequestFailure(error, 'unavailable') && `Retrying every ${RETRY_DELAY_MS / 1000} s.`}
-      </ErrorNotice>
-    )
+    return <ErrorNotice error={error}>{isPassing(error) && `Retrying every ${RETRY_DELAY_MS / 1000} s.`}</ErrorNotice>
   return value === undefined && isLate ? (
     <div class="bars" role="status" aria-label="Loading">
       <i />

@@ -1,25 +1,22 @@
 /** The part of the review that asks which new environment variables are secrets. */
-import { type Entry, titleOf } from '../model/entry.ts'
+import type { EntryName } from '../../src/features/ui/routes/action.ts'
+import { titleOf } from '../model/entry.ts'
 
 interface MaskProps {
-  readonly entries: readonly Entry[]
+  readonly entries: readonly EntryName[]
   /** The IDs of those that are not secret. */
   readonly settings: ReadonlySet<string>
-  readonly onSettings: (settings: ReadonlySet<string>) => void
+  readonly onToggle: (id: string) => void
 }
 
-export function EnvVarMasks({ entries, settings, onSettings }: MaskProps) {
+export function EnvVarMasks({ entries, settings, onToggle }: MaskProps) {
   if (entries.length === 0) return null
   return (
     <fieldset class="masks">
       <legend>Mask in task logs. Clear the box of a setting, such as a number or a host name.</legend>
       {entries.map((entry) => (
         <label key={entry.id}>
-          <input
-            type="checkbox"
-            checked={!settings.has(entry.id)}
-            onChange={() => onSettings(settings.symmetricDifference(new Set([entry.id])))}
-          />{' '}
+          <input type="checkbox" checked={!settings.has(entry.id)} onChange={() => onToggle(entry.id)} />{' '}
           <code>{titleOf(entry)}</code>
         </label>
       ))}

@@ -1,120 +1,108 @@
 /**
- * The confirmation dialog for every write. Before saving, it lists the changes without their values. After saving, it
- * shows any failures.
+ * The confirmation dialog for every change of entries. Before saving, it shows the server's review, which has no
+ * values. After saving, it shows any failures.
  */
-import { useState } from 'preact/hooks'
-import { mapBounded } from '../../src/base/concurrency/index.ts'
-import type { DeclarationResponse } from '../../src/hub/formats/ui-format.ts'
-import type { Findings } from '../model/checks.ts'
-import { changeNotes } from '../model/env-vars.ts'
-import type { EntrySnapshot } from '../vault/catalogs.ts'
-import { editDeclarations } from '../vault/declarations.ts'
-import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
-import { isLocal } from '../vault/local.ts'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { ApiReply } from '../../src/features/ui/actions.ts'
+import type { ChangeRequest, ChangeResult, EntryChange } from '../../src/features/ui/routes/change.ts'
+import type { Reviewed } from '../../src/features/ui/routes/reviewed.ts'
+import { entryCount, sentence, warningText } from '../format.ts'
+import { kindOf, titleOf } from '../model/entry.ts'
+import { askWithWarnings } from '../vault/api.ts'
 import { isRequestFailure } from '../vault/request.ts'
-import { environmentNotes, idFindings } from '../vault/new-entry-checks.ts'
-import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
-import { declareCommand, entryCount, messageOf, sentence } from '../format.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction, useLoad } from './hooks.ts'
-import { Command, Pending, Prose, Tag, ErrorNotice } from './notices.tsx'
+import { Command, ErrorNotice, Pending, Prose, Tag } from './notices.tsx'
 import { EnvVarMasks } from './review-env-vars.tsx'
-import { untilDeclared } from './undeclared.tsx'
-import { isEnvVarEntry } from '../../src/hub/env-var-entry.ts'
-import { kindOf, titleOf } from '../model/entry.ts'
-
 interface ReviewProps {
-  readonly writes: readonly Write[]
-  /** The verb on the confirm button when there are several writes. */
-  readonly verb?: string
-  /** Called with the writes that changed their entry. */
-  readonly onClose: (written: readonly Write[]) => void
-  readonly onRace?: (() => Promise<void>) | undefined
+  readonly env: string
+  readonly change: EntryChange
+  /** Called with the entries that were saved, and whether that is all of them. */
+  readonly onClose: (saved: readonly Reviewed[], isComplete: boolean) => void
+  /** Called instead of showing that someone else has changed the entry. */
+  readonly onRace?: (() => void) | undefined
 }
 
-/** The results of the checks that require requests to Vault. These results must be shown before anything is saved. */
-interface Checked {
-  readonly writes: readonly Write[]
-  readonly ids: ReadonlyMap<EntrySnapshot, Findings>
-  readonly due: readonly Write[]
-  readonly edit: DeclarationResponse | { readonly refused: string }
-}
+const keyOf = ({ kind, id, project }: Reviewed) => `${kind} ${id} ${project}`
+const CONFLICT = 409
 
-const isNew = ({ declaration }: Write) => declaration === 'add'
-
-async function check(writes: readonly Write[]): Promise<Checked> {
-  const possible = writes.filter(({ steps }) => steps.length > 0)
-  const ids = await idFindings(possible.filter(isNew).map(({ seen }) => seen))
-  const due = possible.filter(({ seen }) => !ids.get(seen)?.errors.length)
-  const edit = await editDeclarations(due, true).catch((error: unknown) => {
-    if (!isRequestFailure(error, 'refused')) throw error
-    return { refused: messageOf(error) }
-  })
-  return { writes, ids, due, edit }
-}
-
-export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) {
-  const [failures, setFailures] = useState<ReadonlyMap<Write, unknown>>(new Map())
+export function Review({ env, change: given, onClose, onRace }: ReviewProps) {
+  const [shareSecrets, setShareSecrets] = useState(false)
+  const change = given.action === 'copy' ? { ...given, shareSecrets } : given
+  const [reply, setReply] = useState<ApiReply<ChangeResult>>()
+  const [saved, setSaved] = useState<ReadonlyMap<string, Reviewed>>(new Map())
+  const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set())
+  /** The request whose reply was lost. Sending the same one again returns that reply. */
+  const unanswered = useRef<ChangeRequest>(null)
   const { run, isBusy, error } = useAction()
-  const [settings, setSettings] = useState<ReadonlySet<string>>(
-    () => new Set(writes.flatMap(({ seen, isSetting }) => (isSetting ? seen.entry.id : []))),
-  )
-  const checked = useLoad(() => check(writes), writes)
-  const isCurrent = writes.every((write, index) => checked.value?.writes[index] === write)
-  const { ids, due = [], edit } = (isCurrent ? checked.value : undefined) ?? {}
-  // The notes about other environments may be slow to load, so saving does not wait for them.
-  const elsewhere = useLoad(
-    async () =>
-      new Map(
-        await mapBounded(
-          due.filter(isNew),
-          MAX_PARALLEL_REQUESTS,
-          async (one) => [one, await environmentNotes(one.seen)] as const,
-        ),
-      ),
-    [checked.value],
-  )
-  const written = () => due.filter(isWritten)
-  const close = () => isBusy || onClose(written())
+  const show = (next: ApiReply<ChangeResult>) =>
+    onRace && next.result.entries[0]?.refusal?.status === CONFLICT ? onRace() : setReply(next)
+  const loaded = useLoad(() => askWithWarnings(env, 'change', { change }), [shareSecrets])
+  useLayoutEffect(() => loaded.value && show(loaded.value), [loaded.value])
+
+  const entries = reply?.result.entries.map((one) => saved.get(keyOf(one)) ?? one) ?? []
+  const ready = entries.filter(({ status }) => status === 'ready')
+  const variables = ready.filter(({ isSetting }) => isSetting !== undefined)
+  const settings = new Set(variables.flatMap(({ id, isSetting }) => (isSetting === toggled.has(id) ? [] : id)))
+  const close = () => isBusy || onClose([...saved.values()], ready.length === 0)
   const save = async () => {
-    const failed = await executeWrites(due)
-    if (onRace && written().length === 0 && [...failed.values()].some((one) => isRequestFailure(one, 'race')))
-      return onRace()
-    setFailures(failed)
-    if (edit && 'files' in edit && edit.files.length > 0) await editDeclarations(written(), false, settings)
-    if (failed.size === 0) onClose(due)
+    const confirm = { digests: ready.flatMap(({ digest }) => digest ?? []), attempt: crypto.randomUUID() }
+    const request = unanswered.current ?? { change, confirm, settings: [...settings] }
+    const next = await askWithWarnings(env, 'change', request).catch((cause: unknown) => {
+      if (isRequestFailure(cause, 'lost')) unanswered.current = request
+      throw cause
+    })
+    const isRepeated = unanswered.current !== null
+    unanswered.current = null
+    const asked = next.result.entries.filter((one) => ready.some((it) => keyOf(it) === keyOf(one)))
+    // A server that has restarted since finds that the entry has the values already.
+    const done = asked.filter(({ status }) => status === 'saved' || (status === 'unchanged' && isRepeated))
+    const all = new Map([...saved, ...done.map((one) => [keyOf(one), { ...one, status: 'saved' }] as const)])
+    const { declaration } = next.result
+    const isDeclaredAsShown =
+      declaration === undefined || 'files' in declaration === 'files' in (reply?.result.declaration ?? {})
+    const isClean = done.every(({ unfinished = [] }) => unfinished.length === 0) && isDeclaredAsShown
+    const hasNews = next.warnings.some(({ text }) => !reply?.warnings.some((one) => one.text === text))
+    if (done.length === ready.length && isClean && !hasNews) return onClose([...all.values()], true)
+    setSaved(all)
+    // What failed can be tried again under the same confirmation, unless the entry has changed.
+    const retried = next.result.entries.map((one) => {
+      const before = ready.find((it) => keyOf(it) === keyOf(one))
+      return before && one.refusal && one.refusal.status !== CONFLICT ? { ...before, refusal: one.refusal } : one
+    })
+    show({ ...next, result: { ...next.result, entries: retried } })
   }
-  const isPartial = (failures.size > 0 || error !== undefined) && written().length > 0
+  const declaration = reply?.result.declaration
   return (
     <Dialog title="Review changes" onClose={isBusy ? undefined : close}>
-      {writes.map((write) => (
-        <Reviewed
-          write={write}
-          findings={ids?.get(write.seen)}
-          moreNotes={elsewhere.value?.get(write)}
-          failure={failures.get(write)}
-        />
+      {entries.map((one) => (
+        <ReviewedEntry key={keyOf(one)} {...one} isUndelete={given.action === 'restore' && one.fields?.length === 0} />
       ))}
-      <Pending of={checked} />
-      {edit && 'files' in edit && edit.files.length > 0 && (
+      <Pending of={loaded} />
+      <Lines tone="warn" texts={reply?.warnings.map(warningText) ?? []} />
+      {(shareSecrets || entries.some(({ isHeld }) => isHeld)) && saved.size === 0 && (
+        <label>
+          <input type="checkbox" checked={shareSecrets} onChange={() => setShareSecrets(!shareSecrets)} /> Use the same
+          secrets and hosts in {env}
+        </label>
+      )}
+      {declaration && 'files' in declaration && (
         <EnvVarMasks
-          entries={due
-            .filter(isNew)
-            .flatMap(({ seen: { entry } }) => (isEnvVarEntry(entry) && !entry.declared ? entry : []))}
+          entries={variables}
           settings={settings}
-          onSettings={setSettings}
+          onToggle={(id) => setToggled(toggled.symmetricDifference(new Set([id])))}
         />
       )}
-      {edit && <Declarations due={due} edit={edit} />}
+      {declaration && <Declaration of={declaration} />}
       <ErrorNotice error={error}>
-        {written().length > 0 && 'The change was saved to Vault, but plenum.yaml may not have been updated.'}
+        {unanswered.current && 'The change may have been saved. Try again to find out: it will not be made twice.'}
       </ErrorNotice>
       <div class="actions">
-        <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
-        {due.length > 0 && (
+        <Button onClick={close}>{saved.size > 0 ? 'Close' : 'Back'}</Button>
+        {ready[0] && (
           <Button look="main" isBusy={isBusy} onClick={() => run(save)}>
-            {isPartial ? 'Retry the rest' : writes.length === 1 ? due[0]?.action : `${verb} ${entryCount(due.length)}`}
+            {saved.size > 0 ? 'Retry the rest' : buttonText(ready[0], entries.length > 1 ? ready.length : undefined)}
           </Button>
         )}
       </div>
@@ -122,104 +110,80 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
   )
 }
 
-interface ReviewedProps {
-  readonly write: Write
-  readonly findings: Findings | undefined
-  readonly moreNotes: readonly string[] | undefined
-  readonly failure: unknown
+function buttonText({ action, follows = 0, fields = [] }: Reviewed, count: number | undefined): string {
+  const verb = action === 'remove' ? 'Delete' : action === 'restore' && fields.length === 0 ? 'Undelete' : 'Save'
+  return count === undefined ? `${verb} version ${follows + Number(verb === 'Save')}` : `${verb} ${entryCount(count)}`
 }
 
-function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
-  const { seen, changes, loss, notes, steps, action } = write
-  const { entry, env, history } = seen
-  const errors = [...(write.errors ?? []), ...(findings?.errors ?? [])]
-  const warnings = [...(write.warnings ?? []), ...(findings?.warnings ?? [])]
-  const left = steps.filter(({ isDone }) => !isDone).map(({ name }) => name)
-  const version =
-    history?.state === 'there' ? `version ${history.number} to ${history.number + 1}` : `new ${kindOf(entry)}`
-  const isValid = changes && entry.kind !== 'secret' && !loss && errors.length + warnings.length === 0
+function ReviewedEntry(entry: Reviewed & { isUndelete: boolean }) {
+  const {
+    environment,
+    status,
+    action,
+    follows = 0,
+    fields = [],
+    files = [],
+    notes = [],
+    unfinished = [],
+    refusal,
+  } = entry
+  const state = {
+    saved: 'Saved',
+    unchanged: 'Nothing to save',
+    refused: 'Cannot be saved',
+    ready:
+      action === 'add'
+        ? `new ${kindOf(entry)}${entry.project ? ` · ${entry.project}` : ''}`
+        : action === 'remove' || entry.isUndelete
+          ? buttonText(entry, undefined)
+          : `version ${follows} to ${follows + 1}`,
+  }[status]
   return (
     <section class="reviewed">
       <div class="tools">
         <h3>
-          <code>{titleOf(entry)}</code> <Tag env={env} />
+          <code>{titleOf(entry)}</code> <Tag env={environment} />
         </h3>
-        <small>
-          {isWritten(write) ? 'Saved' : errors.length > 0 ? 'Cannot be saved' : changes ? version : action}
-          {isNew(write) && entry.catalog && ` · ${entry.catalog.project}`}
-        </small>
+        <small>{state}</small>
       </div>
-      {changes && (
+      {fields.length > 0 && (
         <ul class="changes">
-          {Array.from(changes, ([name, change]) => (
+          {fields.map(({ name, change }) => (
             <li key={name} class={change}>
               <code>{name}</code> <small>{change}</small>
             </li>
           ))}
         </ul>
       )}
-      <Lines tone="bad" texts={[...errors, ...(loss ? [`Airflow cannot use this entry: ${loss}.`] : [])]} />
-      <Lines tone="warn" texts={warnings} />
+      <Lines tone="bad" texts={[...(refusal ? [warningText(refusal)] : []), ...unfinished]} />
+      <Lines tone="warn" texts={notes} />
       <Lines
         tone="quiet"
         texts={[
-          ...(isValid ? [`Valid Airflow ${entry.kind} (format checked, not tested).`] : []),
-          ...notes,
-          ...changeNotes(entry, [...(changes?.keys() ?? [])]),
-          ...moreNotes,
+          ...(status === 'unchanged' ? ['The entry already has these values'] : []),
+          ...(files.length > 0 ? [`Also edits \`${files.join(', ')}\`. Commit that change afterwards`] : []),
         ]}
       />
-      <ErrorNotice error={failure} owner={entry.catalog?.owner}>
-        {isWritten(write) && `The entry was saved. Not updated: ${left.join(', ')}.`}
-      </ErrorNotice>
     </section>
   )
 }
 
-/** Describes how the writes affect plenum.yaml. */
-function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edit'] }) {
-  const undeclared = due.filter((write) => isNew(write) && !write.seen.entry.declared).map(({ seen }) => seen)
-  const removed = due.filter(({ declaration, seen }) => declaration === 'remove' && seen.entry.declared)
-  const [first] = undeclared
-  const isRemoval = due.some(({ declaration }) => declaration === 'remove')
-  if ('files' in edit && edit.files.length > 0) {
-    if (due.every(({ declaration }) => declaration === undefined)) return null
-    const them = due.length === 1 ? 'it' : 'them'
-    return (
-      <section class="declaration">
-        <p>
-          {isRemoval ? `Also removes ${them} from` : `Also declares ${them} as external in`}{' '}
-          <code>{edit.files.join(', ')}</code>. Commit that change afterwards.
-        </p>
-        <Lines tone="quiet" texts={edit.notes.map(sentence)} />
-      </section>
-    )
-  }
-  const isLeftUndeclared = first !== undefined && (!isLocal || 'refused' in edit || !first.entry.catalog)
-  if (!isLeftUndeclared && removed.length === 0) return null
+function Declaration({ of: declaration }: { of: NonNullable<ChangeResult['declaration']> }) {
+  if ('files' in declaration && declaration.files.length === 0) return null
   return (
     <section class="declaration">
-      {'refused' in edit && (
-        <Lines tone="warn" texts={[`plenum.yaml will not be changed. ${sentence(edit.refused)}`]} />
-      )}
-      {isLeftUndeclared ? (
-        <>
-          <p>
-            {undeclared.length === 1
-              ? `This entry will not be in plenum.yaml yet. ${untilDeclared(first.entry)} To declare it,`
-              : 'The new entries will not be in plenum.yaml yet. To declare them,'}{' '}
-            run this in the hub’s repository:
-          </p>
-          <Command
-            text={undeclared.length === 1 ? declareCommand(first.env, first.entry) : `plenum declare -e ${first.env}`}
-          />
-        </>
-      ) : (
+      {'files' in declaration ? (
         <p>
-          The declaration stays in plenum.yaml, so <code>plenum verify</code> will report the entry as missing.{' '}
-          <code>plenum remove</code> removes both the entry and its declaration.
+          Also declares what is new as external in <code>{declaration.files.join(', ')}</code>. Commit that change
+          afterwards.
         </p>
+      ) : (
+        <>
+          <p>What is new will not be in plenum.yaml yet. To declare it, run this in the hub’s repository:</p>
+          <Command text={declaration.command} />
+        </>
       )}
+      <Lines tone="quiet" texts={declaration.notes} />
     </section>
   )
 }
@@ -229,7 +193,7 @@ function Lines({ tone, texts }: { tone: 'bad' | 'warn' | 'quiet'; texts: readonl
     <>
       {texts.map((text) => (
         <p key={text} class={tone === 'quiet' ? tone : `finding ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
-          <Prose text={text.replace(/(?<![.?])$/, '.')} />
+          <Prose text={sentence(text)} />
         </p>
       ))}
     </>

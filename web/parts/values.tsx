@@ -3,50 +3,40 @@
  * is discarded after one minute.
  */
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { Json } from '../../src/base/sensitive/index.ts'
-import { fieldsOf } from '../model/fields.ts'
-import { type Reading, readingOf } from '../model/values.ts'
-import type { EntrySnapshot } from '../vault/catalogs.ts'
-import { readValues } from '../vault/kv.ts'
+import type { EntryView } from '../../src/features/ui/routes/entry.ts'
 import { MINUTE } from '../format.ts'
+import { entryName } from '../model/entry.ts'
+import { ask } from '../vault/api.ts'
 import { Button } from './controls.tsx'
 import { useAction, useNow, useWindowEvent } from './hooks.ts'
-import { Notice, ErrorNotice } from './notices.tsx'
+import { ErrorNotice, Notice } from './notices.tsx'
 
 export interface Revealed {
   readonly name: string
   /** The stored value. Undefined when the user is only unmasking their own input. */
-  readonly value: Json | undefined
+  readonly value: string | undefined
   readonly until: number
 }
 
-export function useValues(seen: EntrySnapshot) {
-  const [last, setLast] = useState<{ of: EntrySnapshot; reading: Reading }>()
-  const [settingsOf, setSettingsOf] = useState<EntrySnapshot>()
-  const [secret, setSecret] = useState<Revealed & { of: EntrySnapshot }>()
+export function useValues(env: string, entry: EntryView) {
+  const [shown, setShown] = useState<{ of: EntryView; settings: Readonly<Record<string, string>> }>()
+  const [secret, setSecret] = useState<Revealed & { of: EntryView }>()
   const hide = () => setSecret(undefined)
   useWindowEvent('pagehide', hide)
-  useLayoutEffect(hide, [seen])
+  useLayoutEffect(hide, [entry])
   useLayoutEffect(() => {
     // Check the current time instead of setting a timeout, because timers pause while the machine sleeps.
     const timer = secret && setInterval(() => Date.now() >= secret.until && hide(), 250)
     return () => clearInterval(timer)
   }, [secret])
-  // Vault returns all fields at once, so discard every secret except the requested one.
-  const read = async (name = '') => {
-    const data = await readValues(seen.env, seen.entry.path, seen.history?.number)
-    setLast({ of: seen, reading: readingOf(seen.entry, data) })
-    return fieldsOf(data).get(name)
-  }
-  const unmask = (name: string, value?: Json) => setSecret({ of: seen, name, value, until: Date.now() + MINUTE })
-  const reading = last?.of === seen ? last.reading : undefined
+  const unmask = (name: string, value?: string) => setSecret({ of: entry, name, value, until: Date.now() + MINUTE })
   return {
-    reading,
-    settings: settingsOf === seen ? reading?.settings : undefined,
-    revealed: secret?.of === seen ? secret : undefined,
-    showSettings: () => read().then(() => setSettingsOf(seen)),
-    hideSettings: () => setSettingsOf(undefined),
-    reveal: (name: string) => read(name).then((value) => unmask(name, value)),
+    settings: shown?.of === entry ? shown.settings : undefined,
+    revealed: secret?.of === entry ? secret : undefined,
+    showSettings: async () => setShown({ of: entry, settings: await ask(env, 'settings', entryName(entry)) }),
+    hideSettings: () => setShown(undefined),
+    reveal: async (field: string) =>
+      unmask(field, await ask(env, 'reveal', { entry: entryName(entry), what: { field } })),
     unmask,
     hide,
   }

@@ -2,10 +2,9 @@
  * A local `plenum ui` opens the browser while it is still writing the entry indexes to Vault. This module waits for
  * those writes to finish, then fires the `published` event.
  */
-import type { UiHub } from '../../src/hub/formats/ui-format.ts'
+import type { UiHub } from '../../src/hub/index.ts'
 import { pause } from './pause.ts'
-import { forgetCatalogs } from './read-catalogs.ts'
-import { ENVIRONMENTS, site } from './site.ts'
+import { site } from './site.ts'
 
 const POLL_MS = 1000
 
@@ -23,6 +22,5 @@ export async function awaitPublishing(): Promise<void> {
     const [now] = await Promise.allSettled([fetch('/ui/hub.json').then((one) => one.json() as Promise<UiHub>)])
     isRunning = now.status === 'fulfilled' && now.value.isPublishing === true
   } while (isRunning)
-  for (const env of ENVIRONMENTS) forgetCatalogs(env)
   dispatchEvent(new Event('published'))
 }

@@ -2,19 +2,10 @@
  * Manages the user's token for each environment. Tokens are stored in the tab's `sessionStorage` and shared between
  * open tabs. Every change fires the `session` event.
  */
-import type { Author } from '../../src/hub/formats/change-records.ts'
 import { pause } from './pause.ts'
-import {
-  type VaultResponseBody,
-  expecting,
-  isRequestFailure,
-  type Method,
-  RequestFailure,
-  type SendOptions,
-  send,
-} from './request.ts'
+import { RequestFailure, expecting, isRequestFailure, send } from './request.ts'
 import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
-import { type Login, readSessions, type Session, storeSessions } from './stored-sessions.ts'
+import { type Login, type Session, readSessions, storeSessions } from './stored-sessions.ts'
 
 interface TokenFacts {
   readonly display_name: string
@@ -78,9 +69,9 @@ export async function resumeSessions(): Promise<void> {
  * Asks Vault whether a stored token is still valid. If this tab was closed and reopened, another tab may have revoked
  * or renewed the token in between. Keeps the session if Vault is unavailable.
  */
-async function confirmSession(env: string, { token, identity }: Session): Promise<void> {
-  const facts = await describeToken(env, token, identity).catch((error: unknown) =>
-    isRequestFailure(error, 'denied') ? 'invalid' : expecting('unavailable', 'refused', 'absent')(error),
+async function confirmSession(env: string, { token }: Session): Promise<void> {
+  const facts = await describeToken(env, token).catch((error: unknown) =>
+    isRequestFailure(error, 'denied') ? 'invalid' : expecting('unavailable', 'lost', 'refused', 'absent')(error),
   )
   const current = sessions.get(env)
   if (facts === undefined || current?.token !== token) return
@@ -114,19 +105,19 @@ export async function beginSession(env: string, token: string): Promise<void> {
  * fails, the other sessions still start.
  */
 export async function beginSessions(
-  logins: readonly Promise<{ readonly env: string; readonly local: Author | undefined } & Omit<Login, 'id'>>[],
+  logins: readonly Promise<{ readonly env: string } & Omit<Login, 'id'>>[],
 ): Promise<void> {
   const results = await Promise.allSettled(
     logins.map((login) =>
-      login.then(async ({ env, token, isLent, local }) => [env, await newSession(env, token, isLent, local)] as const),
+      login.then(async ({ env, token, isLent }) => [env, await newSession(env, token, isLent)] as const),
     ),
   )
   for (const result of results) if (result.status === 'fulfilled') share(...result.value)
   for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
-async function newSession(env: string, token: string, isLent: boolean, local?: Author): Promise<Session> {
-  const facts = await describeToken(env, token, local)
+async function newSession(env: string, token: string, isLent: boolean): Promise<Session> {
+  const facts = await describeToken(env, token)
   const earlier = loginsOf(sessions.get(env))
   const wasLent = earlier.some((one) => one.token === token && one.isLent)
   const login = { id: crypto.randomUUID(), token, isLent: isLent || wasLent }
@@ -140,14 +131,10 @@ function loginsOf(session: Session | undefined): Login[] {
   return [{ id, token, isLent }, ...replaced]
 }
 
-/** `user` and `machine` say who ran `plenum ui`. As on the command line, they are recorded unless the token names a person. */
-async function describeToken(env: string, token: string, { user, machine }: Author = {}) {
+async function describeToken(env: string, token: string) {
   const { data } = await send<TokenFacts>(env, 'GET', 'auth/token/lookup-self', { token })
   const name = data.meta?.username ?? data.meta?.role_name ?? data.display_name
-  const { username: person, role_name: role } = data.meta ?? {}
-  const holder = (person ?? role) === undefined ? { token: name } : { person, role }
-  const identity = person === undefined ? { ...holder, user, machine } : holder
-  return { name, identity, ...lifeOf(data.expire_time ? data.ttl : Infinity, data.renewable === true) }
+  return { name, ...lifeOf(data.expire_time ? data.ttl : Infinity, data.renewable === true) }
 }
 
 function lifeOf(seconds: number, isRenewable: boolean) {
@@ -162,7 +149,7 @@ export async function renewSessions(): Promise<void> {
     sessions.set(env, { ...session, renewAt: Date.now() + 30_000 })
     // If renewal fails, the token expires as scheduled and the UI warns.
     const response = await send(env, 'POST', 'auth/token/renew-self', { token, body: {} }).catch(
-      expecting('unavailable', 'denied', 'refused'),
+      expecting('unavailable', 'lost', 'denied', 'refused'),
     )
     if (response?.auth && sessions.get(env)?.token === token)
       share(env, { ...session, ...lifeOf(response.auth.lease_duration, true) })
@@ -204,30 +191,20 @@ async function noteSignOut(id: string): Promise<void> {
   if (site.signedOut !== undefined) await fetch(`/ui/signed-out/${id}`, { method: 'POST' })
 }
 
-/**
- * Sends a request with the user's token and returns the whole response. Vault returns 403 for both an expired token and
- * a missing permission, so a second request determines which it was.
- */
-export async function requestVaultResponse<Data>(
-  env: string,
-  method: Method,
-  path: string,
-  sending: SendOptions = {},
-): Promise<VaultResponseBody<Data>> {
+/** @throws {RequestFailure} if the session has ended */
+export function tokenFor(env: string): string {
   const session = sessions.get(env)
-  if (session !== undefined && !session.hasEnded) {
-    const { token } = session
-    try {
-      return await send<Data>(env, method, path, { ...sending, token })
-    } catch (error) {
-      if (!isRequestFailure(error, 'denied')) throw error
-      if (await send(env, 'GET', 'auth/token/lookup-self', { token }).catch(expecting('denied'))) throw error
-      if (sessions.get(env)?.token === token) share(env, { ...session, hasEnded: true })
-    }
-  }
+  if (session === undefined || session.hasEnded) throw endSession(env, undefined)
+  return session.token
+}
+
+/** Marks the session as ended if it still has this token, which Vault has rejected. Returns the error to throw. */
+export function endSession(env: string, token: string | undefined): RequestFailure {
+  const session = sessions.get(env)
+  if (session !== undefined && session.token === token) share(env, { ...session, hasEnded: true })
   const refusal = new RequestFailure('ended', `Your session in ${env} has expired. Sign in and try again.`)
   expiredIn.set(refusal, env)
-  throw refusal
+  return refusal
 }
 
 const expiredIn = new WeakMap<RequestFailure, string>()
@@ -236,26 +213,4 @@ const expiredIn = new WeakMap<RequestFailure, string>()
 export function isSignedInAgain(error: unknown): boolean {
   const session = error instanceof RequestFailure ? sessions.get(expiredIn.get(error) ?? '') : undefined
   return session !== undefined && !session.hasEnded
-}
-
-export async function requestVault<Data>(
-  env: string,
-  method: Method,
-  path: string,
-  sending: SendOptions = {},
-): Promise<Data> {
-  return (await requestVaultResponse<Data>(env, method, path, sending)).data
-}
-
-export async function list(env: string, path: string): Promise<string[]> {
-  return (await requestVault<{ keys?: string[] }>(env, 'LIST', path).catch(expecting('absent')))?.keys ?? []
-}
-
-export type CapabilityCheck = (capability: 'list' | 'read' | 'create' | 'update' | 'patch', path: string) => boolean
-
-export async function readOwnCapabilities(env: string, paths: readonly string[]): Promise<CapabilityCheck> {
-  const permissions = await requestVault<Record<string, string[]>>(env, 'POST', 'sys/capabilities-self', {
-    body: { paths },
-  })
-  return (capability, path) => permissions[path]?.some((one) => one === capability || one === 'root') === true
 }

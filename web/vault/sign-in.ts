@@ -1,10 +1,9 @@
 /** The sign-in methods: password, SSO, token, AppRole, and single-use links. */
-import type { Author } from '../../src/hub/formats/change-records.ts'
-import { AUTH_MOUNT } from '../../src/hub/access/access-policies.ts'
+import { AUTH_MOUNT } from '../../src/hub/index.ts'
 import { addressOf } from '../address.ts'
 import { type VaultResponseBody, expecting, isRequestFailure, send } from './request.ts'
 import { beginSession, beginSessions } from './session.ts'
-import { hubIn, vaultIdOf } from './site.ts'
+import { environmentOf, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
 export interface SignInMethod {
@@ -14,7 +13,7 @@ export interface SignInMethod {
 
 export function defaultSignInMethods(env: string): readonly [SignInMethod, ...SignInMethod[]] {
   return [
-    { type: 'userpass', mount: hubIn(env).userpass },
+    { type: 'userpass', mount: environmentOf(env).userpass },
     { type: 'oidc', mount: 'oidc' },
     { type: 'token', mount: 'token' },
     { type: 'approle', mount: AUTH_MOUNT },
@@ -38,7 +37,7 @@ export async function listSignInMethods(env: string): Promise<SignInMethod[]> {
   })
 }
 
-export function tokenOf({ auth }: VaultResponseBody<unknown>): string {
+function tokenOf({ auth }: VaultResponseBody<unknown>): string {
   if (!auth?.client_token)
     throw new Error('Vault returned no token. If it requires MFA, log in with the Vault CLI and paste that token.')
   return auth.client_token
@@ -49,6 +48,8 @@ const BAD_CREDENTIAL_MESSAGES = {
   approle: 'Wrong role ID or secret ID.',
   token: 'This token is invalid or has expired.',
 }
+
+export class SignInRefused extends Error {}
 
 export async function signIn(
   env: string,
@@ -66,7 +67,7 @@ export async function signIn(
   } catch (cause) {
     if (!isRequestFailure(cause, 'denied', 'refused', 'absent')) throw cause
     const isLocked = type !== 'token' && isRequestFailure(cause, 'denied')
-    throw new Error(
+    throw new SignInRefused(
       isLocked
         ? 'Vault rejected the sign-in. Either this method is not set up, or the account is locked after failed attempts (usually for 15 minutes).'
         : BAD_CREDENTIAL_MESSAGES[type],
@@ -87,9 +88,9 @@ export async function unwrap<Data>(env: string, token: string): Promise<VaultRes
 export function signInWithLink(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
   return beginSessions(
     link.map(async ([env, wrapped]) => {
-      const response = await unwrap<{ token?: string; isLent?: boolean; local?: Author } | null>(env, wrapped)
-      const { token, isLent, local } = response.data ?? {}
-      return { env, token: token ?? tokenOf(response), isLent: isLent === true, local }
+      const response = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
+      const { token, isLent } = response.data ?? {}
+      return { env, token: token ?? tokenOf(response), isLent: isLent === true }
     }),
   )
 }
@@ -106,7 +107,7 @@ export async function startSsoSignIn(env: string, mount: string, role: string, t
   const body = { role, redirect_uri: back, client_nonce: nonce }
   const response = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
     (error: unknown) =>
-      role === hubIn(env).oidcRole && /role .* could not be found/.test(String(error))
+      role === environmentOf(env).oidcRole && /role .* could not be found/.test(String(error))
         ? ('no-role' as const)
         : expecting('denied', 'absent')(error),
   )

@@ -1,6 +1,6 @@
-/** Loads the hub's settings from /ui/hub.json. This is the only data that the web UI does not get from Vault. */
-import { namePrefix } from '../../src/hub/access/access-policies.ts'
-import type { UiHub, UiNames } from '../../src/hub/formats/ui-format.ts'
+/** Loads the hub's settings from /ui/hub.json. They are all that the web UI knows before sign-in. */
+import type { UiEnvironment } from '../../src/hub/formats/ui-format.ts'
+import type { UiHub } from '../../src/hub/index.ts'
 
 export const site = await fetch('/ui/hub.json')
   .then((response) => response.json() as Promise<UiHub>)
@@ -11,15 +11,10 @@ export const site = await fetch('/ui/hub.json')
 
 export const ENVIRONMENTS = site.environments.map(({ name }) => name)
 
-/** Returns the hub's names and folders in an environment's Vault. They depend on the environment's prefix. */
-export function hubIn(env: string): UiNames {
-  const { hub, userpass, oidcRole, layout, environments } = site
-  return environments.find(({ name }) => name === env)?.prefixed ?? { hub, userpass, oidcRole, vault: layout.vault }
-}
-
-/** Returns the start of the names of an environment's roles and policies. */
-export function namePrefixIn(env: string): string {
-  return namePrefix({ name: hubIn(env).hub })
+export function environmentOf(env: string): UiEnvironment {
+  const found = site.environments.find(({ name }) => name === env)
+  if (found === undefined) throw new RangeError(`unknown environment ${env}`)
+  return found
 }
 
 /**
@@ -27,5 +22,5 @@ export function namePrefixIn(env: string): string {
  * later serve another hub. Comparing ids ensures that a token is sent only to the Vault that issued it.
  */
 export function vaultIdOf(env: string): string {
-  return site.environments.find(({ name }) => name === env)?.id ?? ''
+  return environmentOf(env).id
 }

@@ -1,5 +1,4 @@
 /** Saves and restores sessions in `sessionStorage`. Stores tokens and their metadata, never the value of an entry. */
-import type { Author } from '../../src/hub/formats/change-records.ts'
 import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
@@ -13,8 +12,6 @@ export interface Login {
 
 export interface Session extends Login {
   readonly name: string
-  /** The author to put in change records. */
-  readonly identity?: Author
   /** The sign-in time. If two tabs have different sessions, the session with the later sign-in time wins. */
   readonly since: number
   readonly endsAt: number
@@ -50,19 +47,15 @@ export function readSessions(): { sessions: [env: string, Session][]; preferred:
 
 function sessionFrom(stored: unknown): Session | undefined {
   if (!isLogin(stored)) return undefined
-  const { id, token, isLent, name, identity, since, endsAt, renewAt, replaced } = stored
-  if (typeof name !== 'string' || typeof since !== 'number' || !isAuthor(identity)) return undefined
+  const { id, token, isLent, name, since, endsAt, renewAt, replaced } = stored
+  if (typeof name !== 'string' || typeof since !== 'number') return undefined
   if (!Array.isArray(replaced) || !replaced.every(isLogin)) return undefined
-  return { id, token, isLent, name, identity, since, endsAt: timeFrom(endsAt), renewAt: timeFrom(renewAt), replaced }
+  return { id, token, isLent, name, since, endsAt: timeFrom(endsAt), renewAt: timeFrom(renewAt), replaced }
 }
 
 function isLogin(value: unknown): value is Login & Record<string, unknown> {
   const { id, token, isLent } = (value ?? {}) as Record<string, unknown>
   return typeof id === 'string' && typeof token === 'string' && /^[!-~]+$/.test(token) && typeof isLent === 'boolean'
-}
-
-function isAuthor(value: unknown): value is Author {
-  return typeof value === 'object' && value !== null && Object.values(value).every((one) => typeof one === 'string')
 }
 
 /** Restores a stored time. JSON serializes `Infinity` as null. */

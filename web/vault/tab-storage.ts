@@ -2,9 +2,9 @@
  * Safe access to `sessionStorage`, which is per tab and survives a reload. The browser may block it, and its content
  * may be corrupt.
  */
-import { parseRecord } from '../../src/base/json/record.ts'
+import { parseRecord } from '../../src/base/json/index.ts'
 
-type Key = 'plenum-sessions' | 'plenum-sign-on' | 'plenum-outdated'
+type Key = 'plenum-sessions' | 'plenum-sign-on' | 'plenum-invite'
 
 /** Returns the stored record, or an empty object if it is missing or invalid. */
 export function readStored(key: Key): Readonly<Record<string, unknown>> {

@@ -9,11 +9,17 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import type { Catalog } from '../../hub/formats/catalog-format.ts'
 import { CatalogError, parseCatalog, trustCatalog } from '../../hub/formats/catalog-trust.ts'
-import { catalogFolder, catalogPath, type DeclaredEntry, type Hub, isProjectName } from '../../hub/index.ts'
+import {
+  catalogFolder,
+  catalogPath,
+  type DeclaredEntry,
+  type Hub,
+  isProjectName,
+  type Project,
+} from '../../hub/index.ts'
 import { listSecrets, readSecret, type VaultClient } from '../../vault/index.ts'
 import { unlessDenied, capabilitiesOn } from './unreadable.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { Project } from '../../features/adopt/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 
 interface Access {

@@ -79,7 +79,8 @@ export async function logRevocation(
   // The maintenance service copies Vault's log at its next heartbeat.
   const isCopied = open.target.maintenance?.backup !== undefined && inVault.why === undefined
   if ((sent.length > 0 || isCopied) && failures.length === 0) return
-  const why = failures.join('; ') || (open.visitor ? 'the web UI does not write there' : 'this machine has not taken any backups')
+  const why =
+    failures.join('; ') || (open.visitor ? 'the web UI does not write there' : 'this machine has not taken any backups')
   const hint =
     inVault.why === undefined
       ? `the change is recorded in Vault: run ${plenum('backup')} to add it to the revocation log at the backup destination`

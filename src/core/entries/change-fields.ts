@@ -120,7 +120,9 @@ export async function changeFields(
     ...fernetKeyWarnings(entry, before, after),
     ...unansweredWarnings(entry, nameOf(session, entry), after),
     // `env_vars` already tells a clone about a secret's listed field.
-    ...((variable !== undefined && entry.kind === 'secret') || !editsFiles(session) ? [] : recordChanged(edits, entry.declared, before, after)),
+    ...((variable !== undefined && entry.kind === 'secret') || !editsFiles(session)
+      ? []
+      : recordChanged(edits, entry.declared, before, after)),
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)

@@ -3,7 +3,16 @@ import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/
 import { listEnvVars, isEnvVarLike, splitEnvVarName, type ListedEnvVar, ENV_PREFIX } from '../../hub/env-var-name.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { entryName, objectPath, optionKey, restoreHint, teamFolders, type DeclaredEntry, type Hub, vaultNameOf } from '../../hub/index.ts'
+import {
+  entryName,
+  objectPath,
+  optionKey,
+  restoreHint,
+  teamFolders,
+  type DeclaredEntry,
+  type Hub,
+  vaultNameOf,
+} from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readMounts, readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import type { Job } from '../runtime/connect.ts'

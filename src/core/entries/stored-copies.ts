@@ -39,7 +39,8 @@ export async function withMarkedCopies(session: Session, entry: Entry): Promise<
   const copies: string[] = []
   for (const path of entry.copies ?? []) {
     const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readState(path)))
-    if (copy === 'hidden' || (isCopyOf(copy.marks, entry.path) && copy.isLive === isLive(entry.stored))) copies.push(path)
+    if (copy === 'hidden' || (isCopyOf(copy.marks, entry.path) && copy.isLive === isLive(entry.stored)))
+      copies.push(path)
   }
   return { ...entry, copies }
 }

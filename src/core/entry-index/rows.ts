@@ -3,17 +3,33 @@
  *
  * Invariant: a team can write its own index, so a row counts only for an entry of that team.
  */
-import { type DeclaredEntry, type Hub, PROJECT, SHARED, WRITTEN_VERSION, copyMarks, isProjectName, objectPath, projectNamed, vaultNameOf } from '../../hub/index.ts'
+import {
+  type DeclaredEntry,
+  type Hub,
+  PROJECT,
+  SHARED,
+  WRITTEN_VERSION,
+  copyMarks,
+  isProjectName,
+  objectPath,
+  projectNamed,
+  vaultNameOf,
+} from '../../hub/index.ts'
 import type { Entry } from '../entries/entry.ts'
 import { type IndexReading, type WholeIndex, readChangeList, readIndex } from './stored.ts'
-import { type IndexedEntry, type IndexedVersion, MAX_CHANGES, WHOLE_HUB, indexPath } from '../../hub/formats/entry-index.ts'
+import {
+  type IndexedEntry,
+  type IndexedVersion,
+  MAX_CHANGES,
+  WHOLE_HUB,
+  indexPath,
+} from '../../hub/formats/entry-index.ts'
 import type { Recalled } from '../entries/inventory.ts'
 import type { SecretVersions } from '../../vault/index.ts'
 import type { Session } from '../entries/find.ts'
 import { capabilitiesOn, locateInHub, unlessDenied } from '../apply/index.ts'
-import { changeRecord } from '../records/vault-record.ts'
 import { checkVariableKey } from '../../airflow/index.ts'
-import { checkedRecord } from '../../hub/formats/change-records.ts'
+import { checkedRecord, changeRecord } from '../../hub/formats/change-records.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { owningFolder } from '../apply/locate.ts'
 export interface IndexRow extends IndexedEntry {
@@ -29,7 +45,10 @@ export interface Indexes {
 }
 
 /** Reads the indexes of `projects`, and that of the entries without a project. @throws {VaultError} */
-export async function readIndexes(session: IndexReading, projects: Hub['projects'] = session.hub.projects): Promise<Indexes> {
+export async function readIndexes(
+  session: IndexReading,
+  projects: Hub['projects'] = session.hub.projects,
+): Promise<Indexes> {
   const { hub, client, mount, signal } = session
   const ofHub = `${mount}/data/${indexPath(hub.name, WHOLE_HUB)}`
   const seesAll = (await capabilitiesOn(client, [ofHub], signal))(ofHub, 'read') !== false
@@ -53,7 +72,9 @@ export async function readIndexes(session: IndexReading, projects: Hub['projects
 /** Returns what the index says about the entry's newest version, unless it describes another version. */
 export function indexedVersion(row: IndexedEntry | undefined, { stored }: Entry): IndexedVersion | undefined {
   const newest = stored?.versions.at(-1)
-  return newest && row?.newest?.version === newest.version && row.newest.at === newest.createdAt ? row.newest : undefined
+  return newest && row?.newest?.version === newest.version && row.newest.at === newest.createdAt
+    ? row.newest
+    : undefined
 }
 
 /**
@@ -88,7 +109,10 @@ export async function recallMetadata(session: Session, { byName, rows }: Indexes
   return { known, at: known.size === 0 ? undefined : at }
 }
 
-function metadataOf({ version, at, by, record, isMarked }: IndexedVersion, project: string | undefined): SecretVersions {
+function metadataOf(
+  { version, at, by, record, isMarked }: IndexedVersion,
+  project: string | undefined,
+): SecretVersions {
   const event = { action: 'write', version, at } as const
   const checked = record && checkedRecord({ ...record }, event)
   return {

@@ -87,7 +87,11 @@ export async function readIndex(session: IndexReading, vaultName: string): Promi
   return { vaultName, index: { ...head, entries, copies, ...(shared.length > 0 && { shared }) }, parts }
 }
 
-async function readPart({ client, mount, hub, signal }: IndexReading, vaultName: string, part: number): Promise<StoredPart> {
+async function readPart(
+  { client, mount, hub, signal }: IndexReading,
+  vaultName: string,
+  part: number,
+): Promise<StoredPart> {
   const read = await readSecret(client, mount, indexPath(hub.name, vaultName, part), { signal })
   if (read.kind !== 'found') return { version: read.kind === 'absent' ? 0 : read.version }
   const { json } = read.data.reveal()

@@ -20,7 +20,13 @@ export interface AccessShown {
     readonly kind: string
     readonly name: string
     readonly policies: readonly string[]
-    readonly entries: readonly { kind: Kind; id: string; path: string; permission: EntryPermission; policies: readonly string[] }[]
+    readonly entries: readonly {
+      kind: Kind
+      id: string
+      path: string
+      permission: EntryPermission
+      policies: readonly string[]
+    }[]
   }[]
   /** Vault paths that could not be read or evaluated. */
   readonly unseen: readonly string[]

@@ -18,7 +18,7 @@ import { readConnectionText, NO_TYPE } from '../../hub/connection-text.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import { SNOWFLAKE_PASSWORD, snowflakeKeyAdvice } from '../../airflow/snowflake.ts'
 import { hasSnowflakePassword, misspeltType } from '../../hub/value-problems.ts'
-import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
+import { Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
@@ -79,76 +79,71 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
 
 /** Like `addEntry`, and also takes the value as fields. For a visitor who edits no files, the entry stays undeclared. */
 export async function addIn(session: Session, asked: Added, options: ChangeOptions): Promise<EntryChanged> {
-    const { hub } = session
-    const {
-      kind,
-      id,
-      project: given,
-      value,
-    } = asked.kind === 'secret' ? await withProject(hub, asked, options) : asked
-    const known = await requireFree(session, kind, id)
-    const declared = known?.declared
-    const project = given ?? declared?.project ?? (await projectFor(hub, id, options))
-    if (hub.projects.length > 0) requireProject(hub, project)
-    if (known !== undefined && declared !== undefined && (!declared.external || declared.project !== project))
-      throw entryExistsError(session, known)
-    const free = await requireFreePath(session, {
-      kind,
-      id,
-      project,
-      declared,
-      stored: undefined,
-      ...pathsOfNew(hub, declared ?? { kind, id, project }),
-    })
-    const entry = await withMarkedCopies(session, free)
-    const edits = new FileEdits(session)
-    if (declared === undefined && editsFiles(session)) declareExternal(session, edits, { kind, id, project })
-    // Validate the edited plenum.yaml before prompting for a value.
-    const declaration = editsFiles(session) ? declarationIn(edits.result(), entry) : undefined
-    const text = typeof value === 'function' ? await value(declared?.shape) : value
-    const entered = text instanceof Sensitive ? FIELDS_OF[kind](id, text) : text
-    const fields = withChanges(new Map(), storedChanges(hub, entry, new Map(), entered))
-    if (!(text instanceof Sensitive)) requireComplete(hub, entry, fields)
-    const data = assembleData(kind, fields)
-    const shapeNotes = declaration === undefined ? [] : recordAdded(edits, declaration, fieldsOf(entry, data))
-    const how = withFieldNames({ kind: 'put', data })
-    const { save, mark } = writeSteps(session, entry, how)
-    const hidden = envVarDefining(hub, kind, id)?.name
-    const added = await propose(
-      session,
-      {
-        action: 'add',
-        entry,
-        edits,
-        fields: [...fields.keys()].map((name) => ({ name, change: 'added', place: null })),
-        notes: [
-          ...checkValues(entry, new Map(), fields, { hub: hub, allowInvalid: options.allowInvalid }),
-          ...(hasSnowflakePassword(entry, data)
-            ? [`this connection ${SNOWFLAKE_PASSWORD}; ${snowflakeKeyAdvice(id)}`]
-            : []),
-          ...misspeltType(typeOf(entry, fields)),
-          ...shapeNotes,
-          ...(declared === undefined ? similarIdNotes(hub, entry) : []),
-          ...(isKeptInMemory(hub, entry)
-            ? [`restart a running Airflow, so that its alerts have ${id} in an outage`]
-            : []),
-          ...(hidden === undefined
-            ? []
-            : [`Airflow will prefer this entry to ${hidden} under env_vars, which keeps its own value`]),
-          ...forOtherEnvironments(
-            session,
-            edits,
-            (other) =>
-              `the entry will be missing in environment ${other} until you run ${plenum(`add ${kind} ${id}`, other)}`,
-          ),
-        ],
-        undo: commandLine(`remove ${nameOf(session, entry)}`),
-        save,
-        finish: () => [() => mark(firstMarks(session, entry)), ...copySteps(session, entry, how)],
-      },
-      options,
-    )
-    return served(session, added)
+  const { hub } = session
+  const { kind, id, project: given, value } = asked.kind === 'secret' ? await withProject(hub, asked, options) : asked
+  const known = await requireFree(session, kind, id)
+  const declared = known?.declared
+  const project = given ?? declared?.project ?? (await projectFor(hub, id, options))
+  if (hub.projects.length > 0) requireProject(hub, project)
+  if (known !== undefined && declared !== undefined && (!declared.external || declared.project !== project))
+    throw entryExistsError(session, known)
+  const free = await requireFreePath(session, {
+    kind,
+    id,
+    project,
+    declared,
+    stored: undefined,
+    ...pathsOfNew(hub, declared ?? { kind, id, project }),
+  })
+  const entry = await withMarkedCopies(session, free)
+  const edits = new FileEdits(session)
+  if (declared === undefined && editsFiles(session)) declareExternal(session, edits, { kind, id, project })
+  // Validate the edited plenum.yaml before prompting for a value.
+  const declaration = editsFiles(session) ? declarationIn(edits.result(), entry) : undefined
+  const text = typeof value === 'function' ? await value(declared?.shape) : value
+  const entered = text instanceof Sensitive ? FIELDS_OF[kind](id, text) : text
+  const fields = withChanges(new Map(), storedChanges(hub, entry, new Map(), entered))
+  if (!(text instanceof Sensitive)) requireComplete(hub, entry, fields)
+  const data = assembleData(kind, fields)
+  const shapeNotes = declaration === undefined ? [] : recordAdded(edits, declaration, fieldsOf(entry, data))
+  const how = withFieldNames({ kind: 'put', data })
+  const { save, mark } = writeSteps(session, entry, how)
+  const hidden = envVarDefining(hub, kind, id)?.name
+  const added = await propose(
+    session,
+    {
+      action: 'add',
+      entry,
+      edits,
+      fields: [...fields.keys()].map((name) => ({ name, change: 'added', place: null })),
+      notes: [
+        ...checkValues(entry, new Map(), fields, { hub: hub, allowInvalid: options.allowInvalid }),
+        ...(hasSnowflakePassword(entry, data)
+          ? [`this connection ${SNOWFLAKE_PASSWORD}; ${snowflakeKeyAdvice(id)}`]
+          : []),
+        ...misspeltType(typeOf(entry, fields)),
+        ...shapeNotes,
+        ...(declared === undefined ? similarIdNotes(hub, entry) : []),
+        ...(isKeptInMemory(hub, entry)
+          ? [`restart a running Airflow, so that its alerts have ${id} in an outage`]
+          : []),
+        ...(hidden === undefined
+          ? []
+          : [`Airflow will prefer this entry to ${hidden} under env_vars, which keeps its own value`]),
+        ...forOtherEnvironments(
+          session,
+          edits,
+          (other) =>
+            `the entry will be missing in environment ${other} until you run ${plenum(`add ${kind} ${id}`, other)}`,
+        ),
+      ],
+      undo: commandLine(`remove ${nameOf(session, entry)}`),
+      save,
+      finish: () => [() => mark(firstMarks(session, entry)), ...copySteps(session, entry, how)],
+    },
+    options,
+  )
+  return served(session, added)
 }
 
 /** Makes the checks for a form's fields that `FIELDS_OF` makes for a text. @throws {CommandError} */
@@ -241,7 +236,11 @@ function connectionFields(id: string, text: Sensitive<string>): Values {
   return reading.fields
 }
 
-export async function projectFor(hub: Hub, id: string, { chooseProject }: Pick<ChangeOptions, 'chooseProject'>): Promise<string> {
+export async function projectFor(
+  hub: Hub,
+  id: string,
+  { chooseProject }: Pick<ChangeOptions, 'chooseProject'>,
+): Promise<string> {
   const names = hub.projects.map(({ name }) => name)
   if (names.length <= 1) return defaultProject(names)
   const [only, ...more] = names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))

@@ -62,12 +62,19 @@ async function clientOf(
   return typeof borrowed === 'object' ? connect(session, { as: role, endpoint, issued: borrowed }) : undefined
 }
 
-export async function standInReader(session: Session, role: HubRole, kind: Kind, namesOnly = false): Promise<RoleReader> {
+export async function standInReader(
+  session: Session,
+  role: HubRole,
+  kind: Kind,
+  namesOnly = false,
+): Promise<RoleReader> {
   const { hub, client, mount, signal } = session
   const standIn = await standInFor(client, role, signal)
-  const why = namesOnly ? `Plenum did not log in as role ${role.name}` : hasExternalLogin(role)
-    ? 'Airflow has its own login, and Plenum cannot use it'
-    : `your token does not let Plenum log in as role ${role.name}`
+  const why = namesOnly
+    ? `Plenum did not log in as role ${role.name}`
+    : hasExternalLogin(role)
+      ? 'Airflow has its own login, and Plenum cannot use it'
+      : `your token does not let Plenum log in as role ${role.name}`
   let isNamesOnly = false
   return {
     limit: `${why}${standIn.allows === undefined ? " or read the role's policy" : ", so the role's policy was evaluated locally"}`,

@@ -6,7 +6,13 @@ import { type ConnectionSummary, readSummaryRecord } from '../../hub/connection-
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import type { EntrySummary } from '../../core/entries/summary.ts'
 import { type Hub, projectNamed } from '../../hub/index.ts'
-import { type IndexRow, type Indexes, indexedVersion, readIndexes, recallMetadata } from '../../core/entry-index/index.ts'
+import {
+  type IndexRow,
+  type Indexes,
+  indexedVersion,
+  readIndexes,
+  recallMetadata,
+} from '../../core/entry-index/index.ts'
 import { type Recalled, surveyWithCopies } from '../../core/entries/inventory.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { type Summarized, summarizeEntries } from './list.ts'

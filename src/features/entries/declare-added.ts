@@ -14,11 +14,17 @@ export interface AddedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'project
 }
 
 /** With `isDryRun`, the entries need not exist yet. @throws {CommandError | ProblemsError | VaultError} */
-export function declareAdded(hub: OpenHub, added: readonly AddedEntry[], options: EntryOptions): Promise<EntriesDeclared> {
+export function declareAdded(
+  hub: OpenHub,
+  added: readonly AddedEntry[],
+  options: EntryOptions,
+): Promise<EntriesDeclared> {
   return inSession(hub, options, 'change', async (session) => {
     const { client, mount, signal } = session
     const declared = new Set(hub.hub.entries.map(({ path }) => path))
-    const fresh = added.map((one) => ({ ...one, ...pathsOfNew(hub.hub, one) })).filter(({ path }) => !declared.has(path))
+    const fresh = added
+      .map((one) => ({ ...one, ...pathsOfNew(hub.hub, one) }))
+      .filter(({ path }) => !declared.has(path))
     const entries = await mapBounded(fresh, client.pace, async (one) => ({
       ...one,
       declared: undefined,

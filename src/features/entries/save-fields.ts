@@ -1,6 +1,13 @@
 /** Saves a form: several fields of one entry, each entered as for `plenum set`. Adds the entry if it has no value. */
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
-import { type Changes, type Values, differences, readContent, replacing, withChanges } from '../../core/entries/content.ts'
+import {
+  type Changes,
+  type Values,
+  differences,
+  readContent,
+  replacing,
+  withChanges,
+} from '../../core/entries/content.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { type FieldValue, changesOfField } from './set.ts'

@@ -115,7 +115,8 @@ export function changesOfField(
 }
 
 function requireNoValueAbove(fields: Values, field: string): void {
-  const [above] = [...fields].find(([name, value]) => field.startsWith(`${name}.`) && !isJsonObject(value.reveal())) ?? []
+  const [above] =
+    [...fields].find(([name, value]) => field.startsWith(`${name}.`) && !isJsonObject(value.reveal())) ?? []
   if (above !== undefined)
     throw badValue(
       `cannot set a nested key: ${visible(above)} is stored as a single value, which would be overwritten`,

@@ -16,7 +16,10 @@ export function headlineOf({ kind, id, outcome, message, reason, steps, checks }
   if (outcome === 'unknown')
     return { tone: 'warn', text: `cannot determine whether Airflow can read ${entry} from Vault` }
   if (outcome === 'not-found')
-    return { tone: 'bad', text: message === null ? `Airflow does not get Vault's value for ${entry}` : visible(message) }
+    return {
+      tone: 'bad',
+      text: message === null ? `Airflow does not get Vault's value for ${entry}` : visible(message),
+    }
   if (reason !== null) return { tone: 'bad', text: `${entry} is in Vault, but Airflow cannot rely on it` }
   const states = new Set(checks.flatMap(({ code, state }) => (code === VERDICT ? state : [])))
   if (kind === 'env' && states.size === 0)

@@ -85,7 +85,9 @@ export async function traceLookup(session: Session, reader: RoleReader, asked: L
     return await traceReads(session, reader, asked, {
       step: 'sign in',
       status: limit === undefined ? 'ok' : 'unchecked',
-      text: limit ?? `as ${role.name}${session.visitor ? ", with a temporary secret ID: Airflow's own was not checked" : ''}`,
+      text:
+        limit ??
+        `as ${role.name}${session.visitor ? ", with a temporary secret ID: Airflow's own was not checked" : ''}`,
     })
   } catch (error) {
     if (!(error instanceof VaultError) || !isLoginError(error)) throw error

@@ -110,7 +110,8 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
         else if (isTeammate) await requireCurrentCheckout(session)
         const checks = notSetUp === undefined ? [...IN_SESSION] : []
         if (server.nodeCount > 1 && nodes.findings.length === 0) checks.push('members')
-        const newer = notSetUp === undefined && !isTeammate && hasCheckout(hub) ? await findNewerHub(session) : undefined
+        const newer =
+          notSetUp === undefined && !isTeammate && hasCheckout(hub) ? await findNewerHub(session) : undefined
         const selection = {
           checks,
           isStopped,

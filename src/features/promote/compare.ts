@@ -87,11 +87,16 @@ function narrowed(columns: readonly Column[], names: readonly string[]): Environ
   }
 }
 
-async function readColumn(side: Side, { project, includes }: CompareEnvironmentsOptions, key: FingerprintKey): Promise<Column> {
+async function readColumn(
+  side: Side,
+  { project, includes }: CompareEnvironmentsOptions,
+  key: FingerprintKey,
+): Promise<Column> {
   const { environment, observer, client } = side
   const isWanted = (entry: Entry): boolean =>
     includes?.(entry) !== false &&
-    (project === undefined || entry.project === project) && (entry.declared !== undefined || isLive(entry.stored))
+    (project === undefined || entry.project === project) &&
+    (entry.declared !== undefined || isLive(entry.stored))
   await requireSeen(side, isWanted)
   const wanted = [...side.entries.values()].filter(isWanted)
   let done = 0

@@ -67,7 +67,9 @@ export function withSide<T>(
       observer,
       signal,
       readOnly,
-      env: hub.visitor ? env : variablesFor(hub, all, env, (connection) => (saved = readSession(hub, { connection }))?.token),
+      env: hub.visitor
+        ? env
+        : variablesFor(hub, all, env, (connection) => (saved = readSession(hub, { connection }))?.token),
       enter: (endpoint) => saved && openClient(endpoint, sessionTokens(hub, endpoint, saved)),
       async work(endpoint, client) {
         const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }

@@ -1,22 +1,25 @@
 /** The routes of `POST /api/<env>/<route>`. Each runs a command's operation, and shapes its result for a page. */
-import { ACCESS } from '../../base/findings/access.ts'
-import type { AccessRequest, AccessTable } from './routes/access.ts'
-import type { Action } from '../../core/apply/result.ts'
-import { CHANGE, type ChangeRequest } from './routes/change.ts'
-import { CHANGES, LIST, type ListRequest, type RecentChange } from './routes/list.ts'
-import { COMPARE, type CompareRequest } from './routes/environments.ts'
-import type { ChangeResult } from '../../core/apply/index.ts'
-import type { Comparison } from '../../core/switch-over/compare.ts'
+import { ACCESS, type AccessRequest, type AccessTable } from './routes/access.ts'
+import type { Action, EntryName, Warning } from './routes/action.ts'
+import { CHANGE, type ChangeRequest, type ChangeResult } from './routes/change.ts'
+import { CHANGES, LIST, type ListRequest, type Listing, type RecentChange } from './routes/list.ts'
+import { COMPARE, type CompareRequest, type Comparison } from './routes/environments.ts'
 import { ENTRY, type EntryRequest, type EntryView, REVEAL, type RevealRequest, SETTINGS } from './routes/entry.ts'
-import type { EntryName } from '../../core/replaced/secrets.ts'
-import { GRANT, type GrantRequest, type GrantResult, type PeopleScreen } from './routes/people.ts'
-import type { Listing } from '../backup/find.ts'
-import type { Lookup } from '../../sources/read/compose/interpolation.ts'
+import { GRANT, type GrantRequest, type GrantResult, PEOPLE, type PeopleScreen } from './routes/people.ts'
+import {
+  type Lookup,
+  PROJECTS,
+  type Projects,
+  STATUS,
+  type Status,
+  type StatusRequest,
+  TEST,
+  type TestRequest,
+  type TestResult,
+  WHY,
+  type WhyRequest,
+} from './routes/checks.ts'
 import { PASTE, type PasteRequest, type PastedLine } from './routes/paste.ts'
-import { PEOPLE } from '../../base/findings/people.ts'
-import { PROJECTS, type Projects, STATUS, type Status, type StatusRequest, type TestRequest, type TestResult, WHY, type WhyRequest } from './routes/checks.ts'
-import { TEST } from '../../hub/declared-test.ts'
-import type { Warning } from './routes/action.ts'
 interface Route<Request, Result> {
   readonly request: Request
   readonly result: Result

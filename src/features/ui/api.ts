@@ -58,7 +58,9 @@ export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions
     response.once('close', () => left.abort())
     const isWrite = asked?.['confirm'] !== undefined
     // A confirmed write runs to its end, even if the tab closes.
-    const signal = isWrite ? new AbortController().signal : AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
+    const signal = isWrite
+      ? new AbortController().signal
+      : AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
     const warnings: Warning[] = []
     const observer: Observer = {
       tell: (event) => void (event.kind === 'warning' && warnings.push({ text: event.text, hint: event.hint })),
@@ -69,7 +71,8 @@ export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions
       const visit = await visits.open(admitted, { isLocal: isOwnMachine, origin, observer, signal })
       const text = JSON.stringify({ result: await work(visit), warnings })
       // The size of a compressed reply can betray its content, so only lists are compressed, which have no values.
-      if (!action.isList || !/\bgzip\b/.test(request.headers['accept-encoding'] ?? '')) return { status: 200, body: text }
+      if (!action.isList || !/\bgzip\b/.test(request.headers['accept-encoding'] ?? ''))
+        return { status: 200, body: text }
       return { status: 200, body: await promisify(gzip)(text), headers: { 'content-encoding': 'gzip' } }
     }
     const answer = (admitted: Admitted): Promise<Reply> => {

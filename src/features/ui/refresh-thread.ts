@@ -13,7 +13,11 @@ export interface RefreshJob extends Pick<OpenHub, 'borrowed'> {
 }
 
 async function refresh({ options, borrowed, token }: RefreshJob): Promise<string | undefined> {
-  const hub = { ...openHub(options, silent, 'unchecked'), borrowed, visitor: { token: sensitive(token), checkout: 'read' } as const }
+  const hub = {
+    ...openHub(options, silent, 'unchecked'),
+    borrowed,
+    visitor: { token: sensitive(token), checkout: 'read' } as const,
+  }
   const warnings: string[] = []
   const observer: Observer = { tell: (event) => void (event.kind === 'warning' && warnings.push(event.text)) }
   await inSession(hub, { observer: silent, signal: new AbortController().signal }, 'change', (session) =>

@@ -80,7 +80,9 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
   if (known === undefined) return WRONG_METHOD
   const hasToken = OWN_SESSION.test(path)
   if (!hasToken && !SIGN_IN.test(path)) return refused(404, "the web UI forwards only sign-ins to Vault's API")
-  const passed = FORWARDED_HEADERS.filter((name) => hasToken || name !== 'x-vault-token').flatMap((name) => (typeof headers[name] === 'string' ? [[name, headers[name]]] : []))
+  const passed = FORWARDED_HEADERS.filter((name) => hasToken || name !== 'x-vault-token').flatMap((name) =>
+    typeof headers[name] === 'string' ? [[name, headers[name]]] : [],
+  )
   const query = url.slice(whole.length)
   return { kind: 'vault', environment, method: known, path, query, headers: Object.fromEntries(passed) }
 }

@@ -13,7 +13,6 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { localUser } from '../../core/runtime/author.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { wrapData } from '../../vault/index.ts'
@@ -100,13 +99,7 @@ function wrapLogin(vault: EnvironmentVault, chosen: string, signal: AbortSignal)
   return vault.use(({ hub, server }) =>
     withLogin({ hub: env === chosen ? hub : withoutConsent(hub), server }, signal, async (login, client) => {
       const [token, isLent] = [login.token.reveal(), login.isLent]
-      const { user = '', machine = '' } = localUser()
-      const wrapped = await wrapData(
-        client,
-        sensitive({ token, isLent, local: { user, machine } }),
-        VALID_SECONDS,
-        signal,
-      )
+      const wrapped = await wrapData(client, sensitive({ token, isLent }), VALID_SECONDS, signal)
       return { env, wrapped: wrapped.token, lent: isLent ? digest(token) : undefined }
     }),
   )

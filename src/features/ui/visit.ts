@@ -9,10 +9,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { LRUCache } from 'lru-cache'
 import { CommandError, ProblemsError, usageError } from '../../base/findings/failure.ts'
 import type { Consent } from '../../core/runtime/consent.ts'
-import { type Hub, catalogPath, vaultNameOf } from '../../hub/index.ts'
+import { type Hub, catalogPath, vaultNameOf, type Project } from '../../hub/index.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
-import { Project } from '../adopt/index.ts'
 import { Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { VaultClient, lookupSelf, staticToken } from '../../vault/index.ts'
 import type { Vaults } from './environment-vault.ts'
@@ -69,7 +68,12 @@ export class Visits {
   }
 
   /** @throws {SignedOut | CommandError | VaultError} */
-  admit<T>(name: string, token: Sensitive<string>, signal: AbortSignal, work: (one: Admitted) => Promise<T>): Promise<T> {
+  admit<T>(
+    name: string,
+    token: Sensitive<string>,
+    signal: AbortSignal,
+    work: (one: Admitted) => Promise<T>,
+  ): Promise<T> {
     const vault = this.#vaults.get(name)
     if (vault === undefined) throw usageError('unknown environment', 'reload the page')
     return vault.use(({ hub, endpoint }) =>
@@ -94,11 +98,11 @@ export class Visits {
       checkout: checkout === 'invalid' ? undefined : checkout,
       stopped: own.borrowed && { ...own, borrowed: undefined },
       inOther: <T>(name: string, token: string, work: (other: Visit) => Promise<T>): Promise<T> =>
-        this.admit(name, sensitive(token), options.signal, async (other) => work(await this.open(other, options))).catch(
-          (cause: unknown) => {
-            throw cause instanceof SignedOut ? usageError(`your session in ${name} has expired`, 'sign in again') : cause
-          },
-        ),
+        this.admit(name, sensitive(token), options.signal, async (other) =>
+          work(await this.open(other, options)),
+        ).catch((cause: unknown) => {
+          throw cause instanceof SignedOut ? usageError(`your session in ${name} has expired`, 'sign in again') : cause
+        }),
     }
     if (typeof checkout === 'object' && (await seesAll(checkout.hub, admitted, options.signal)))
       return { ...common, open: checkout, hub: checkout.hub, warnings: [], hidesProjects: false }
@@ -108,7 +112,12 @@ export class Visits {
     return { ...common, ...visible, warnings, open: { ...bare, hub: visible.hub } }
   }
 
-  #visible(bare: OpenHub, named: readonly Project[], { visitor, client }: Admitted, isLocal: boolean): Promise<VisibleHub> {
+  #visible(
+    bare: OpenHub,
+    named: readonly Project[],
+    { visitor, client }: Admitted,
+    isLocal: boolean,
+  ): Promise<VisibleHub> {
     const read = async (): Promise<VisibleHub> => {
       const at = { hub: bare.hub, client, mount: bare.hub.vault.mount, signal: AbortSignal.timeout(60_000) }
       const visible = await readVisibleHub(at, named)

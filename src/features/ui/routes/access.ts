@@ -72,7 +72,9 @@ export const ACCESS: Action<AccessTable> = action(
       }),
       names: [...new Set([...reached.map(({ id }) => id), ...listEnvVars(hub.entries).map((one) => one.name)])],
       prefix: namePrefix(hub),
-      paths: (name === undefined ? [''] : reached.map(({ path }) => path)).map((one) => `${hub.vault.mount}/data/${one}`),
+      paths: (name === undefined ? [''] : reached.map(({ path }) => path)).map(
+        (one) => `${hub.vault.mount}/data/${one}`,
+      ),
     }
   },
   { isList: true },

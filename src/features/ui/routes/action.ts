@@ -78,7 +78,7 @@ const STATUSES: readonly (readonly [status: number, codes: RegExp])[] = [
   [403, /^(?:vault|entry)-denied$|administrator/],
   [404, /^(?:entry|project)-unknown$|^environment-not-applied$/],
   [409, /^entry-race$/],
-  [503, /^vault-(?:timeout|unreachable|sealed|unavailable|rate-limited|connection-lost|server-error)$|-not-running$/],
+  [503, /^vault-(?:timeout|unreachable|tls|sealed|uninitialized|rate-limited|server)$|-not-running$/],
 ]
 
 /** Rethrows a bug, whose message is for the server's log alone. */

@@ -3,8 +3,26 @@
  * confirmation returns the reviews. The same request with one makes the changes whose reviews are still the same.
  */
 import * as z from 'zod'
-import { type Action, CONFIRMATION, type Confirmation, ENTRY_NAME, type EntryName, NAME, action, inVisit, named, refusalOf } from './action.ts'
-import { type AddedEntry, type EnteredEntry, declareAdded, removeEntry, restoreEntry, saveFields } from '../../entries/index.ts'
+import {
+  type Action,
+  CONFIRMATION,
+  type Confirmation,
+  ENTRY_NAME,
+  type EntryName,
+  NAME,
+  action,
+  inVisit,
+  named,
+  refusalOf,
+} from './action.ts'
+import {
+  type AddedEntry,
+  type EnteredEntry,
+  declareAdded,
+  removeEntry,
+  restoreEntry,
+  saveFields,
+} from '../../entries/index.ts'
 import type { ChangeOptions, EntryChanged } from '../../../core/entries/review.ts'
 import { type CopyRequest, copyEntries } from './environments.ts'
 import { type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
@@ -22,7 +40,7 @@ import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { storedEnvName } from '../../../hub/env-var-entry.ts'
 import { usageError } from '../../../base/findings/failure.ts'
-import { withoutEdits } from '../../import/unedited-files.ts'
+import { withoutEdits } from '../../../core/runtime/visitor.ts'
 export type EntryChange =
   | {
       readonly action: 'save'
@@ -51,7 +69,10 @@ export interface ChangeResult {
 }
 
 /** Has the edited files, or else the command that declares the entries. */
-type Declaration = { readonly notes: readonly string[] } & ({ readonly files: readonly string[] } | { readonly command: string })
+type Declaration = { readonly notes: readonly string[] } & (
+  | { readonly files: readonly string[] }
+  | { readonly command: string }
+)
 
 const MAX_ENTRIES = 2000
 const VERSION = z.int().min(0)

@@ -2,7 +2,14 @@
 import * as z from 'zod'
 import { type Action, NAME, type Warning, action } from './action.ts'
 import { ENV_PREFIX } from '../../../hub/env-var-name.ts'
-import { type ExplainedLookUp, type Headline, explainLookUp, headlineOf, otherChecks, outageEffect } from '../../entries/index.ts'
+import {
+  type ExplainedLookUp,
+  type Headline,
+  explainLookUp,
+  headlineOf,
+  otherChecks,
+  outageEffect,
+} from '../../entries/index.ts'
 import { OBJECT_KINDS, type ObjectKind } from '../../../hub/index.ts'
 import type { StatusSection } from '../../../hub/formats/status-format.ts'
 import { checkServing } from '../../../core/workloads/serving.ts'

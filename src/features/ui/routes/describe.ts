@@ -74,7 +74,9 @@ export function describeEntry(hub: Hub, browsed: BrowsedEntry, now: number): Lis
     ...(version && writtenAt && { written: { version, at: Date.parse(writtenAt), by: authorText(hub, summary) } }),
     source: free.every(Boolean) ? 'Vault' : free.includes(true) ? 'both' : 'plenum.yaml',
     connection,
-    ...(isShared ? { sharedBy: declared.project } : declared?.sharedWith?.length && { sharedWith: declared.sharedWith }),
+    ...(isShared
+      ? { sharedBy: declared.project }
+      : declared?.sharedWith?.length && { sharedWith: declared.sharedWith }),
     ...(declared?.envVars && {
       variables: declared.envVars.map((one) => {
         const { name, field, isFile, isSetting } = one
@@ -83,7 +85,7 @@ export function describeEntry(hub: Hub, browsed: BrowsedEntry, now: number): Lis
     }),
     issue: issueOf(browsed),
     rotation: nextRotation(browsed, now),
-    usage: kind === 'secret' ? envVar === undefined ? undefined : usageOf(envVar) : usageOf(),
+    usage: kind === 'secret' ? (envVar === undefined ? undefined : usageOf(envVar)) : usageOf(),
   }
 }
 
@@ -102,5 +104,9 @@ function issueOf({ entry, summary: { problem }, isBroken, row }: BrowsedEntry): 
 export function authorText(hub: Hub, { writtenBy, reported }: Writer): string {
   // Vault puts the auth method's path before a user's name.
   const mount = `${peopleMount(hub)}-`
-  return describeAuthor(namePrefix(hub), writtenBy?.startsWith(mount) ? writtenBy.slice(mount.length) : writtenBy, reported)
+  return describeAuthor(
+    namePrefix(hub),
+    writtenBy?.startsWith(mount) ? writtenBy.slice(mount.length) : writtenBy,
+    reported,
+  )
 }

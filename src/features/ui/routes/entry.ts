@@ -2,7 +2,15 @@
 import * as z from 'zod'
 import { type Action, ENTRY_NAME, type EntryName, NAME, type Warning, action, inVisit, named } from './action.ts'
 import type { ComputedUses, IndexedUse, RotationState } from '../../../hub/formats/entry-index.ts'
-import { type EntryVersion, type InspectedEntry, inspectEntry, requireUsableName, revealData, revealField, showEntry } from '../../entries/index.ts'
+import {
+  type EntryVersion,
+  type InspectedEntry,
+  inspectEntry,
+  requireUsableName,
+  revealData,
+  revealField,
+  showEntry,
+} from '../../entries/index.ts'
 import { FORMATS, type Format, asYaml, formatted } from './formats.ts'
 import { type Hub, type LoginState, type Reference, type RotationRule, URI_FIELD, textOf } from '../../../hub/index.ts'
 import { type ListedEntry, type Written, authorText, describeEntry } from './describe.ts'
@@ -158,7 +166,11 @@ function fieldView(hub: Hub, { entry, connection }: InspectedEntry, name: string
   // `plenum set` changes a value without publishing the declaration again.
   const isApplied = isInSync(stored) && stored?.customMetadata[PENDING_SET] === undefined
   const { type = '', host, port } = connection ?? {}
-  const recorded = new Map([['conn_type', type], ['host', host], ['port', port?.toString()]]).get(name)
+  const recorded = new Map([
+    ['conn_type', type],
+    ['host', host],
+    ['port', port?.toString()],
+  ]).get(name)
   const isDeclared = reference !== undefined || declared?.fields.has(URI_FIELD) === true
   return {
     name,

@@ -19,7 +19,11 @@ export interface CopyRequest {
 
 const WRITES: readonly PromotionStep['action'][] = ['create', 'update', 'mark']
 
-export function copyEntries(visit: Visit, request: CopyRequest, confirm: Confirmation | undefined): Promise<Reviewed[]> {
+export function copyEntries(
+  visit: Visit,
+  request: CopyRequest,
+  confirm: Confirmation | undefined,
+): Promise<Reviewed[]> {
   const { environment } = visit.open
   const nameOfStep = ({ kind, id }: Pick<EntryName, 'kind' | 'id'>): string => `${kind}:${id}`
   const digestOfStep = (step: PromotionStep): string => digestOf([request.from, environment, step])
@@ -36,25 +40,34 @@ export function copyEntries(visit: Visit, request: CopyRequest, confirm: Confirm
   }
   return visit.inOther(request.from, request.token, async (source) => {
     const ids = request.entries.filter((one) => !needsCommand(one)).map(nameOfStep)
-    const result = ids.length === 0 ? undefined : await promote(source.open, visit.open, {
-      ...visit,
-      ids,
-      newest: true,
-      overwrite: true,
-      shareSecrets: request.shareSecrets,
-      approve: async ({ steps }) =>
-        steps.every((step) => !WRITES.includes(step.action) || confirm?.digests.includes(digestOfStep(step))),
-    })
+    const result =
+      ids.length === 0
+        ? undefined
+        : await promote(source.open, visit.open, {
+            ...visit,
+            ids,
+            newest: true,
+            overwrite: true,
+            shareSecrets: request.shareSecrets,
+            approve: async ({ steps }) =>
+              steps.every((step) => !WRITES.includes(step.action) || confirm?.digests.includes(digestOfStep(step))),
+          })
     return request.entries.map((entry): Reviewed => {
       const name = nameOfStep(entry)
       const step = result?.plan.steps.find((one) => nameOfStep(one) === name)
       if (result === undefined || step === undefined)
-        return refused(entry, 'plenum.yaml defines or shares this entry', `run ${plenum(`promote ${shellQuote(name)} --from ${request.from} --to ${environment}`)}`)
+        return refused(
+          entry,
+          'plenum.yaml defines or shares this entry',
+          `run ${plenum(`promote ${shellQuote(name)} --from ${request.from} --to ${environment}`)}`,
+        )
       if (step.action === 'unchanged') return { ...entry, environment, status: 'unchanged' }
-      if (!WRITES.includes(step.action)) return { ...refused(entry, step.reason ?? step.action), isHeld: step.action === 'held' }
+      if (!WRITES.includes(step.action))
+        return { ...refused(entry, step.reason ?? step.action), isHeld: step.action === 'held' }
       const isSaved = result.verified.includes(name)
       const failure = result.failed.find(({ address }) => address === name)
-      if (!isSaved && result.status !== 'declined') return refused(entry, failure?.message ?? 'not copied', failure?.hint)
+      if (!isSaved && result.status !== 'declined')
+        return refused(entry, failure?.message ?? 'not copied', failure?.hint)
       return {
         ...entry,
         environment,
@@ -88,10 +101,12 @@ export const COMPARE: Action<Comparison> = action(
       const isSeen = (project: string): boolean =>
         visits.every(({ hub, hidesProjects }) => !hidesProjects || hub.projects.some(({ name }) => name === project))
       const hubs = visits.map(({ open }) => open)
-      return compareEnvironments(hubs, { ...first, includes: (one) =>
-        entry === undefined
-          ? one.project === undefined || isSeen(one.project)
-          : one.kind === entry.kind && one.id === entry.id && (entry.project ?? one.project) === one.project,
+      return compareEnvironments(hubs, {
+        ...first,
+        includes: (one) =>
+          entry === undefined
+            ? one.project === undefined || isSeen(one.project)
+            : one.kind === entry.kind && one.id === entry.id && (entry.project ?? one.project) === one.project,
       })
     }
     return compare([first], Object.entries(tokens))

@@ -4,7 +4,14 @@ import type { Entry } from '../../../core/entries/entry.ts'
 import type { EntryName } from './action.ts'
 import { type Hub, type Reference, URI_FIELD, assembleData } from '../../../hub/index.ts'
 import { type Json, sensitive } from '../../../base/sensitive/index.ts'
-import { type JsonObject, connectionEnvName, formatConnectionUri, numbersSurvive, parseConnectionJson, variableEnvName } from '../../../airflow/index.ts'
+import {
+  type JsonObject,
+  connectionEnvName,
+  formatConnectionUri,
+  numbersSurvive,
+  parseConnectionJson,
+  variableEnvName,
+} from '../../../airflow/index.ts'
 import { OMISSION_MARKER } from '../../../hub/connection-summary.ts'
 import { badValue } from '../../../core/entries/change-fields.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'

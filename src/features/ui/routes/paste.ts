@@ -2,7 +2,14 @@
 import * as z from 'zod'
 import { type Action, type EntryName, NAME, action } from './action.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
-import { type DeclaredEntry, type DotenvValue, URI_FIELD, joinFieldPath, parseDotenv, textOf } from '../../../hub/index.ts'
+import {
+  type DeclaredEntry,
+  type DotenvValue,
+  URI_FIELD,
+  joinFieldPath,
+  parseDotenv,
+  textOf,
+} from '../../../hub/index.ts'
 import type { EnteredEntry, EnteredField } from '../../entries/index.ts'
 import { type OpenHub, requireProject } from '../../../core/runtime/open-hub.ts'
 import { Sensitive } from '../../../base/sensitive/index.ts'
@@ -12,7 +19,7 @@ import { connectionEnvName, variableEnvName } from '../../../airflow/index.ts'
 import { declarationIn, isVaultOnly } from '../../../core/entries/sources.ts'
 import { entryOfVariable } from './entry.ts'
 import { envVarsNamed } from '../../../hub/pages.ts'
-import { readConnectionText } from '../../../sources/read/written-connection.ts'
+import { readConnectionText } from '../../../hub/connection-text.ts'
 export interface PasteRequest {
   readonly text: string
   readonly project: string
@@ -85,7 +92,10 @@ function fieldsOfConnection(id: string, text: Sensitive<string>): Map<string, En
   const reading = readConnectionText(id, text)
   if ('problem' in reading) throw badValue(reading.problem, reading.hint)
   return new Map(
-    [...reading.fields].map(([name, value]) => [name, { text: textOf(value), isJson: typeof value.reveal() !== 'string' }]),
+    [...reading.fields].map(([name, value]) => [
+      name,
+      { text: textOf(value), isJson: typeof value.reveal() !== 'string' },
+    ]),
   )
 }
 

@@ -32,7 +32,8 @@ export async function reviewed(
   operation: (options: ChangeOptions) => Promise<EntryChanged>,
 ): Promise<Reviewed> {
   const entry = { kind, id, project, environment: visit.open.environment }
-  const digestOfReview = ({ action, follows, fields }: EntryReview): string => digestOf([entry, action, follows, fields])
+  const digestOfReview = ({ action, follows, fields }: EntryReview): string =>
+    digestOf([entry, action, follows, fields])
   try {
     const changed = await operation({
       ...named(visit, entry)[1],

@@ -39,7 +39,8 @@ export function nextRotation({ entry, row }: BrowsedEntry, now: number): NextRot
   if (state.dueAt !== null && state.dueAt <= now)
     return problem('overdue', `The rotation was due ${spanText((now - state.dueAt) / 1000)} ago.`, 'warn')
   if (login === 'expiring') return problem('expiring', 'The credentials expire before the next rotation.', 'warn')
-  if (rule.everyMs === undefined) return { text: 'on demand', detail: 'The rotation rule has no schedule.', tone: 'quiet' }
+  if (rule.everyMs === undefined)
+    return { text: 'on demand', detail: 'The rotation rule has no schedule.', tone: 'quiet' }
   if (state.dueAt === null) return unknown(`The entry had no value at the last check. ${checked}`)
   const left = `in ${spanText(Math.max(60, (state.dueAt - now) / 1000))}`
   return isChanged
