@@ -61,8 +61,7 @@ export async function visit(
 
 const OWN_PATHS = /^(?:\/env\/\w+)?\/v1\/|^\/(?:ui|api)\//
 
-const SESSION_FIELD =
-  /^(?:preferred|[\da-f]{32}|id|token|isLent|name|since|endsAt|renewAt|replaced)$/
+const SESSION_FIELD = /^(?:preferred|[\da-f]{32}|id|token|isLent|name|since|endsAt|renewAt|replaced)$/
 
 export class Visitor {
   readonly page: Page
@@ -95,7 +94,9 @@ export class Visitor {
 
   /** The requests for an entry's values. A change's review reads them too, on the server. */
   get reads(): string[] {
-    return this.requests.filter((one) => /^POST \/api\/\w+\/(?:(?:reveal|settings|compare|test) |.*"readsValues":true)/.test(one))
+    return this.requests.filter((one) =>
+      /^POST \/api\/\w+\/(?:(?:reveal|settings|compare|test) |.*"readsValues":true)/.test(one),
+    )
   }
 
   async #wait(target: Locator): Promise<void> {

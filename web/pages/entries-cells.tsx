@@ -51,7 +51,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           data-row
           href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)}
           title={name ?? entry.id}
-         
+          aria-label={title}
         >
           {title.length > KEPT_END && <span>{title.slice(0, -KEPT_END)}</span>}
           {title.slice(-KEPT_END)}

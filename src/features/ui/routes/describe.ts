@@ -53,7 +53,7 @@ interface Issue {
 }
 
 export function describeEntry(hub: Hub, browsed: BrowsedEntry, now: number): ListedEntry {
-  const { entry, summary, connection, row } = browsed
+  const { entry, summary, connection } = browsed
   const { kind, id, isDeclared, envVar, version, writtenAt } = summary
   const { declared, stored } = entry
   const newest = stored?.versions.at(-1)
@@ -61,7 +61,7 @@ export function describeEntry(hub: Hub, browsed: BrowsedEntry, now: number): Lis
   const isShared = declared !== undefined && !hub.projects.some(({ name }) => name === declared.project)
   const free = [...(declared?.fields.keys() ?? [])].map((field) => isVaultOnly(declared, field))
   const usageOf = (variable?: string): DagUsage | undefined => {
-    const uses = usesOf(row, variable)
+    const uses = usesOf(browsed, variable)
     return uses && dagUsage(uses)
   }
   return {
@@ -85,7 +85,7 @@ export function describeEntry(hub: Hub, browsed: BrowsedEntry, now: number): Lis
     }),
     issue: issueOf(browsed),
     rotation: nextRotation(browsed, now),
-    usage: kind === 'secret' ? (envVar === undefined ? undefined : usageOf(envVar)) : usageOf(),
+    usage: usageOf(),
   }
 }
 

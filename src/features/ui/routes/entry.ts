@@ -124,7 +124,7 @@ function viewOf({ open, hub, warnings }: Visit, inspected: InspectedEntry): Entr
   const fields = (isLive(entry.stored) ? names : [...(declared?.fields.keys() ?? [])]).map((name) =>
     fieldView(hub, inspected, name),
   )
-  const uses = usesOf(row, listed.envVar)
+  const uses = usesOf(inspected)
   const name = nameOf(open, entry)
   return {
     ...listed,

@@ -5,6 +5,7 @@ import type { IndexedEntry } from '../../../hub/formats/entry-index.ts'
 import type { Kind } from '../../../core/entries/entry.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
 import { spanText } from '../../../base/text/span.ts'
+import type { BrowsedEntry } from '../../entries/index.ts'
 export interface DagUsage {
   /** Sorted, and without duplicates. */
   readonly dags: readonly string[]
@@ -32,10 +33,15 @@ export function dagUsage({ uses = [], useTotals }: Uses): DagUsage {
   }
 }
 
-/** Returns the uses of an entry, or of the variable that it is. Undefined means unknown, not unused. */
-export function usesOf(row: IndexRow | undefined, variable?: string): Uses | undefined {
+/** Returns the uses of an entry, or of one of its variables. Undefined means unknown, not unused. */
+export function usesOf(
+  { row, summary: { kind, envVar } }: BrowsedEntry,
+  variable: string | undefined = envVar,
+): Uses | undefined {
   if (row === undefined || row.index.usesAt === null) return undefined
-  return variable === undefined ? row : row.envUses?.find(({ name }) => name === variable)
+  if (variable === undefined) return kind === 'secret' ? undefined : row
+  // Without `envUses`, the variable was not declared when the code was scanned.
+  return variable === envVar ? row.envUses && row : row.envUses?.find(({ name }) => name === variable)
 }
 
 /** Returns the reasons why an entry may have more uses than the scan found. */
