@@ -9,7 +9,7 @@ import { build } from 'rolldown'
 import { root } from './setup.mjs'
 
 /** Size limits in bytes, after gzip. */
-const LIMITS = { 'page.js': 80_000, 'page.css': 10_000 }
+const LIMITS = { 'page.js': 64_000, 'page.css': 10_000 }
 const FONTS = [
   ['sans', 400],
   ['sans', 600],

@@ -85,7 +85,7 @@ const TABLE = parseTable({
   'core/apply': 'core/env-files core/plan core/records core/store hub vault node:path node:util zod',
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups':
-    'base/system core/records core/runtime hub server server/barrier server/snapshot vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:util node:zlib aws4fetch zod',
+    'base/system core/records core/runtime hub server server/barrier server/snapshot vault node:crypto node:fs node:fs/promises node:path node:stream/web node:timers/promises node:util node:zlib aws4fetch zod',
   'core/cluster':
     'base/system core/records core/runtime server/hcl vault node:crypto node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
@@ -163,14 +163,13 @@ const TABLE = parseTable({
   'features/server/cli': 'features/cluster testing',
   'features/services/cli': 'features/lifecycle/cli',
   'features/test/model': 'airflow airflow/db airflow/detect core/probe core/verify core/workloads hub',
-  'features/ui': 'features/publish features/ui/routes lru-cache',
-  'features/ui/routes':
-    'features/access features/adopt features/entries features/monitor features/people features/promote features/test',
+  'features/ui':
+    'features/access features/adopt features/entries features/monitor features/people features/promote features/publish features/test lru-cache',
   'features/ui/cli': 'features/lifecycle/cli',
   'features/upgrade': 'features/admin features/adopt features/doctor features/lifecycle features/publish',
   'features/uses': 'features/doctor',
-  // The web UI build fails if any code that it imports from these parts needs Node.
-  web: 'airflow core/apply features/ui features/ui/routes hub preact',
+  // The web UI build fails if any code that it imports from these parts needs Node. Of `features/ui` it imports only types.
+  web: 'airflow core/apply features/ui hub preact',
 })
 
 const BASE = [

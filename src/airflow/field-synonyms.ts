@@ -1,7 +1,5 @@
-/** Maps form labels and mistyped keys to connection fields. Pure; this file also runs in the browser. */
-import { CONNECTION_FIELDS } from './connection.ts'
+/** Maps form labels and mistyped keys to connection fields. Pure. */
 import { formOf } from './connection-types.ts'
-import { nearestWord } from './near-ids.ts'
 
 /** Common alternative names for connection fields, mostly taken from Airflow's own forms. */
 export const CONNECTION_SYNONYMS: ReadonlyMap<string, string> = new Map([
@@ -15,10 +13,6 @@ export const CONNECTION_SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['extra_dejson', 'extra'],
   ['extras', 'extra'],
 ])
-
-export function suggestConnectionField(key: string): string | undefined {
-  return CONNECTION_SYNONYMS.get(key.toLowerCase()) ?? nearestWord(key, CONNECTION_FIELDS)
-}
 
 /**
  * Finds a connection field by its label in the form for `connType`, and returns the field's path. For example,

@@ -1,4 +1,4 @@
-/** Finds "did you mean" suggestions for a misspelt ID or word. Pure; this file also runs in the browser. */
+/** Finds "did you mean" suggestions for a misspelt ID or word. Pure. */
 
 export interface NearId {
   readonly id: string

@@ -44,8 +44,7 @@ export function pemDamage(text: string): PemDamage | undefined {
 
 function isWholeSequence(base64: string): boolean {
   if (!/^[A-Za-z\d+/]+={0,2}$/.test(base64)) return false
-  // This code also runs in the browser, so it decodes with `atob`. First remove what could make `atob` throw: the
-  // padding, and a single leftover character after the last group of four.
+  // Remove what could make `atob` throw: the padding, and a single leftover character after the last group of four.
   const digitsOnly = base64.replaceAll('=', '')
   const whole = digitsOnly.length % 4 === 1 ? digitsOnly.slice(0, -1) : digitsOnly
   const bytes = Uint8Array.from(atob(whole), (byte) => byte.charCodeAt(0))

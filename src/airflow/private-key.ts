@@ -1,5 +1,5 @@
-/** Finds out what kind of private key a text holds, and whether a passphrase opens it. Also runs in the browser. */
-import type { KeyObject } from 'node:crypto'
+/** Finds out what kind of private key a text holds, and whether a passphrase opens it. */
+import { createPrivateKey, type KeyObject } from 'node:crypto'
 
 export interface PrivateKey {
   /** The PEM block, with regular line breaks. */
@@ -34,15 +34,13 @@ export function privateKeyIn(text: string): PrivateKey | undefined {
 }
 
 /**
- * Loads a key. Returns `unknown` if the key cannot be tried: in the browser,
- * in OpenSSH's format, or with a cipher that Node lacks or that would take too long.
+ * Loads a key. Returns `unknown` if the key cannot be tried: in OpenSSH's format,
+ * or with a cipher that Node lacks or that would take too long.
  */
 export function loadKey(key: PrivateKey, passphrase: string): KeyObject | 'failed' | 'unknown' {
-  // An import would break the browser's bundle.
-  const crypto = globalThis.process?.getBuiltinModule('node:crypto')
-  if (crypto === undefined || key.format === 'openssh' || (key.isEncrypted && !canDecrypt(key))) return 'unknown'
+  if (key.format === 'openssh' || (key.isEncrypted && !canDecrypt(key))) return 'unknown'
   try {
-    return crypto.createPrivateKey({ key: key.pem, passphrase })
+    return createPrivateKey({ key: key.pem, passphrase })
   } catch {
     return 'failed'
   }

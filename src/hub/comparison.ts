@@ -1,6 +1,5 @@
 /**
- * Compares entries across environments. Works on digests of the values and never returns a digest. Pure, and also runs
- * in the browser.
+ * Compares entries across environments. Works on digests of the values and never returns a digest. Pure.
  */
 import { WHOLE_URL } from '../base/text/whole-url.ts'
 import type { Fingerprint } from '../base/sensitive/index.ts'

@@ -1,6 +1,5 @@
 /**
- * Summarizes a connection as its type, host and port, for users who browse entries without reading their values. Pure,
- * and also runs in the browser.
+ * Summarizes a connection as its type, host and port, for users who browse entries without reading their values. Pure.
  *
  * Invariant: if `host` is a URL, the summary includes only its scheme, hostname and port, because the rest of the URL
  * may be secret.

@@ -1,4 +1,4 @@
-/** Resolves an environment variable's name to the entry and field that have its value. Pure; also runs in the browser. */
+/** Resolves an environment variable's name to the entry and field that have its value. Pure. */
 import type { EnvVar } from './hub.ts'
 
 /** Distinguishes an environment variable from an entry with the same ID, as `variable:` does for that entry. */

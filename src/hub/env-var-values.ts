@@ -1,4 +1,4 @@
-/** Checks whether a value suits the environment variable that carries it. Pure; also runs in the browser. */
+/** Checks whether a value suits the environment variable that carries it. Pure. */
 import { classifyName } from '../airflow/detect/index.ts'
 import type { Sensitive } from '../base/sensitive/index.ts'
 import type { EnvVar } from './hub.ts'

@@ -1,6 +1,6 @@
 /**
  * Decides which values may be displayed and which may be written to a shared file. When in doubt, a value is treated as
- * secret. Pure, and also runs in the browser.
+ * secret. Pure.
  */
 import { formOf, isSecretField } from '../airflow/connection-types.ts'
 import {

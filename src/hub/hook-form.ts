@@ -1,4 +1,4 @@
-/** Converts what a user entered for a connection into the form that its hook reads. Also runs in the browser. */
+/** Converts what a user entered for a connection into the form that its hook reads. */
 import { formOf, withoutPrefix } from '../airflow/connection-types.ts'
 import { encodeSnowflakeKey, type InstalledAirflow } from '../airflow/snowflake.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'

@@ -1,4 +1,4 @@
-/** The methods of a rotation rule, and the fields that each one writes. Pure; this file also runs in the browser. */
+/** The methods of a rotation rule, and the fields that each one writes. Pure. */
 import type { DeclaredEntry, RotationRule } from './hub.ts'
 
 export const ROTATION_METHODS: readonly RotationRule['by'][] = [

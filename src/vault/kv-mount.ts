@@ -1,7 +1,6 @@
 /**
  * The KV v2 operations that `core/store` needs, and a check-and-set write that recovers from a lost response. The
- * interface is implemented by `kv2-mount.ts` for Node and by `web/vault/kv.ts` for the browser, so this file must not
- * depend on Node.
+ * interface is implemented by `kv2-mount.ts`.
  */
 import { isSameJson, type Sensitive } from '../base/sensitive/index.ts'
 import type { JsonRecord } from './decode.ts'
@@ -116,7 +115,7 @@ export interface KvMount {
    * Which kinds of write may be retried after a lost response. A write is retried only if reading the secret shows that
    * the previous attempt had no effect.
    */
-  readonly resends: 'everything' | 'metadata' | 'nothing'
+  readonly resends: 'everything' | 'metadata'
 }
 
 export function isSameData(a: SecretData | undefined, b: SecretData | undefined): boolean {

@@ -1,7 +1,4 @@
-/**
- * The interface that the typed functions in this folder use to send requests. `VaultClient` implements it, and the web
- * UI has its own implementation.
- */
+/** The part of `VaultClient` that the typed functions in this folder use to send requests. */
 import type { ConcurrencyLimit } from '../base/concurrency/index.ts'
 import type { VaultRequestOptions } from './client-options.ts'
 import type { VaultMethod } from './errors.ts'

@@ -1,5 +1,5 @@
 /** The form for assigning a role to a user or group. */
-import type { ListedHolder } from '../../src/features/people/people.ts'
+import type { ListedHolder } from '../../src/features/ui/routes/people.ts'
 import type { Grantee } from '../../src/features/ui/routes/people.ts'
 import { PERSON_ROLES } from '../../src/hub/access/people-roles.ts'
 import type { PersonRole } from '../../src/hub/index.ts'

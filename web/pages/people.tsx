@@ -3,7 +3,7 @@
  * remove them.
  */
 import { useState } from 'preact/hooks'
-import type { ListedHolder } from '../../src/features/people/people.ts'
+import type { ListedHolder } from '../../src/features/ui/routes/people.ts'
 import type { PeopleScreen } from '../../src/features/ui/routes/people.ts'
 import { PERSON_ROLES } from '../../src/hub/access/people-roles.ts'
 import { ADMINISTRATORS } from '../../src/hub/index.ts'

@@ -1,7 +1,4 @@
-/**
- * Computes the permissions that policies grant on an entry, using the server's own ACL code. Shared by the web UI and
- * the CLI.
- */
+/** Computes the permissions that policies grant on an entry, using the server's own ACL code. */
 import type { PersonRole } from '../../hub/access/people-roles.ts'
 import type { Operation } from '../../server/logical/logical.ts'
 import { type Acl, compileAcl } from '../../server/policy/acl.ts'

@@ -22,6 +22,9 @@ import { unlessDenied, capabilitiesOn } from './unreadable.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { abridged } from '../../base/text/plural.ts'
 
+/** The limit for all parts of one catalog, in characters. */
+const MAX_CATALOG_SIZE = 20_000_000
+
 interface Access {
   readonly hub: Hub
   readonly client: VaultClient
@@ -108,11 +111,15 @@ async function readProject(
   lenient?: { readonly project: string; readonly report: (text: string) => void },
 ): Promise<Catalog | undefined> {
   const { vault, teams = 'together' } = hub
+  let size = 0
   const readPart = async (part: number): Promise<string | undefined> => {
     const read = await readSecret(client, vault.mount, catalogPath(hub.name, vaultName, part), { signal })
     if (read.kind !== 'found') return undefined
     const { json } = read.data.reveal()
-    return typeof json === 'string' ? json : ''
+    const text = typeof json === 'string' ? json : ''
+    size += text.length
+    if (size > MAX_CATALOG_SIZE) throw new CatalogError('is too large')
+    return text
   }
   const json = await readPart(1)
   if (json === undefined) return undefined

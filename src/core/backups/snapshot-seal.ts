@@ -1,5 +1,5 @@
 /** Tells from a snapshot which key shares a server has. No server's API reveals that. */
-import { Readable } from 'node:stream'
+import { ReadableStream } from 'node:stream/web'
 import { createDecipheriv } from 'node:crypto'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { decryptSealed } from '../../server/barrier/index.ts'
@@ -80,7 +80,7 @@ async function storedValue({ name, server }: Source, snapshot: Buffer, wanted: s
     return raft && entry && protobufField(raft.state.subarray(entry.keyEnd, entry.end), 2)
   }
   let value: Uint8Array | undefined
-  await readSnapshot(Readable.from([snapshot]), async (entries) => {
+  await readSnapshot(ReadableStream.from([snapshot]), async (entries) => {
     value ??= entries.find(({ key }) => key === wanted)?.value
   })
   return value && Buffer.from(value)

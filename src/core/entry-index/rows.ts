@@ -147,7 +147,7 @@ export async function withSharedEntries(reading: IndexReading): Promise<Hub> {
         id,
         project,
         ...(hub.teams === 'apart' ? { path: at(project), copies: [...new Set([...copies, path])] } : { path }),
-        sharedWith: [...sharedWith, projectNamed(hub, vaultName) ?? vaultName],
+        sharedWith: [sharedWith, projectNamed(hub, vaultName) ?? vaultName].flat(),
         external: true,
         fields: new Map(),
         at: { file: hub.file, line: 1, column: 1 },

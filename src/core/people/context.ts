@@ -1,7 +1,4 @@
-/**
- * Types shared by the modules that change a person's or a group's access. The web UI runs those modules too, not just
- * `plenum people`, so they must not depend on Node.
- */
+/** Types shared by the modules that change a person's or a group's access. */
 import type { PeopleHub } from '../../hub/index.ts'
 import type { VaultRequester } from '../../vault/index.ts'
 import type { Revocation } from '../backups/revocation-events.ts'

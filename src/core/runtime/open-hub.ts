@@ -43,7 +43,8 @@ import { withDefaultBackend } from './backend-choice.ts'
 import { isServiceCopy } from './service-copy.ts'
 import { upgradeNeeded } from '../../base/findings/upgrade-needed.ts'
 import { withSettings } from '../../hub/pages.ts'
-import type { Visitor } from './visitor.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import type { Endpoint } from './endpoint-type.ts'
 
 export * from './find-hub.ts'
 
@@ -89,6 +90,16 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName' 
   readonly borrowed?: { readonly address: string; readonly storeId: string } | undefined
   /** The name that the user says this hub had in Vault, with the environment's prefix. Its folders are this hub's. */
   readonly renamedFrom?: string | undefined
+}
+
+/** See visitor.ts. */
+export interface Visitor {
+  /** The only token that Vault gets. */
+  readonly token: Sensitive<string>
+  /** The running Vault, if the caller has located it. A stopped server is never started. */
+  readonly endpoint?: Endpoint | undefined
+  /** With `edit`, declarations may change, but never a field's source. `none` comes from `withoutCheckout`. */
+  readonly checkout: 'edit' | 'read' | 'none'
 }
 
 /** File access for `hub/`. Reading a missing or unreadable file returns `undefined`. */

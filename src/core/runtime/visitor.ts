@@ -4,21 +4,10 @@
  */
 import { devNull } from 'node:os'
 import { join } from 'node:path'
-import type { Sensitive } from '../../base/sensitive/index.ts'
 import { configFolder } from './config-folder.ts'
-import type { Endpoint } from './endpoint-type.ts'
-import type { OpenHub } from './open-hub.ts'
+import type { OpenHub, Visitor } from './open-hub.ts'
 import { envSourceOf } from './process-env.ts'
 import { runFolder } from './run-folder.ts'
-
-export interface Visitor {
-  /** The only token that Vault gets. */
-  readonly token: Sensitive<string>
-  /** The running Vault, if the caller has located it. A stopped server is never started. */
-  readonly endpoint?: Endpoint | undefined
-  /** With `edit`, declarations may change, but never a field's source. `none` comes from `withoutCheckout`. */
-  readonly checkout: 'edit' | 'read' | 'none'
-}
 
 type Visited = Pick<OpenHub, 'visitor'>
 

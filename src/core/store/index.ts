@@ -1,7 +1,6 @@
 /**
- * The only module that writes entries, for both commands and the web UI (test/single-writers.test.ts lists the
- * exceptions). It works on a `KvMount` and does not depend on Node. Callers decide which data and custom metadata to
- * write.
+ * The only module that writes entries (test/single-writers.test.ts lists the exceptions). It works on a `KvMount`.
+ * Callers decide which data and custom metadata to write.
  */
 export type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
 export { noteChanges, parseChangeList } from './change-list.ts'

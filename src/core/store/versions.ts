@@ -262,7 +262,7 @@ export async function resending<T>(kv: KvMount, work: (isRetry: boolean) => Prom
       const failure = kv.failureOf(error)
       if (failure === undefined || failure === 'conflict') throw error
       if (failure !== 'lost') throw lost ?? error
-      if (attempt === MAX_ATTEMPTS || kv.resends === 'nothing') throw error
+      if (attempt === MAX_ATTEMPTS) throw error
       lost = error
     }
   }

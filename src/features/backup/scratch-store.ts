@@ -2,7 +2,6 @@
  * The temporary server that opens a snapshot of the embedded server. It runs in memory, inside this process, and
  * neither listens on a port nor opens the audit devices in the snapshot.
  */
-import { Readable } from 'node:stream'
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -21,7 +20,7 @@ type Work<T> = (client: VaultClient) => Promise<T>
 
 export async function withScratchStore<T>(hub: OpenHub, fetched: Fetched, keys: BackupKeys, work: Work<T>): Promise<T> {
   const batches: Content[] = []
-  await readSnapshot(Readable.from([fetched.snapshot]), async (entries) => void batches.push(entries))
+  await readSnapshot(ReadableStream.from([fetched.snapshot]), async (entries) => void batches.push(entries))
   return serve(batches.flat(), fetched.backup, () => keyOf(hub, fetched, keys), work)
 }
 

@@ -3,8 +3,7 @@
  * contains references and literal values, but never the value that a reference resolves to. `plan` never reads it.
  *
  * Each project has its own catalog, so that a single policy rule controls access to it. A catalog is stored as one
- * string, `{ "json": "…" }`, because OpenBao rejects requests with more than 1,000 strings. This module also runs in
- * the browser.
+ * string, `{ "json": "…" }`, because OpenBao rejects requests with more than 1,000 strings.
  */
 import type { DeclaredEntry, Hub, Reference } from '../hub.ts'
 

@@ -1,6 +1,5 @@
 /**
- * Validates a catalog, which is the copy of a project's declarations that is stored in Vault. Pure, and also runs in
- * the browser.
+ * Validates a catalog, which is the copy of a project's declarations that is stored in Vault. Pure.
  *
  * With `teams: apart`, each team's pipeline writes its own catalog, so catalogs are untrusted input. A forged catalog
  * could trick a more privileged web UI user into acting on another team's entry.
@@ -35,8 +34,6 @@ export interface StoredCatalog extends Pick<Catalog, 'owner' | 'airflow' | 'vaul
 
 const MAX_PARTS = 100
 const MAX_ENTRIES = 50_000
-/** The maximum total size of all parts, in characters. */
-export const MAX_CATALOG_SIZE = 20_000_000
 
 /** @throws {CatalogError} */
 export function parseCatalog(json: string): StoredCatalog {

@@ -1,5 +1,5 @@
 /**
- * Identifies and describes the author of a change, for both the CLI and the web UI. Pure.
+ * Identifies and describes the author of a change. Pure.
  *
  * Invariant: an author recorded by Vault always takes precedence over the author that the client reported in the
  * entry's metadata.

@@ -1,7 +1,6 @@
 /**
  * The index is a snapshot of a project's entries from the last `plenum apply`. It lets clients list entries without
- * reading values or making one request per entry. It also includes data that only the CLI can compute. This module also
- * runs in the browser.
+ * reading values or making one request per entry. It also includes data that only the CLI can compute.
  *
  * The index is stored as `{ "json": "…" }` under the path of the project's catalog (see `catalog-format.ts`), so the
  * same policy rules cover both. Unlike the catalog, the index contains no text from plenum.yaml that could be a value.

@@ -1,6 +1,6 @@
 /**
  * The record in which the maintenance service keeps its heartbeat and the result of each job, and what that record says
- * about the service. Pure, and also runs in the browser.
+ * about the service. Pure.
  */
 import { fieldsIn } from '../../base/json/record.ts'
 import { spanText } from '../../base/text/span.ts'

@@ -1,6 +1,6 @@
 /**
  * The format in which `plenum apply` publishes sections of the `plenum status` report for the web UI. The sections are
- * stored in Vault as `{ "json": "…" }`, next to the projects' catalogs. Pure, and also runs in the browser.
+ * stored in Vault as `{ "json": "…" }`, next to the projects' catalogs. Pure.
  *
  * Invariant: a section with findings is never `ok`, even if the stored JSON says that it is.
  */

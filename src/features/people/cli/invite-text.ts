@@ -4,17 +4,12 @@ import { type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { LOCAL_VAULT } from '../../../hub/local-vault.ts'
 import { commandLine, plenum } from '../../../base/findings/command-line.ts'
 
-/**
- * Returns the steps for redeeming an invite. `page` is the address of a shared web UI, which forwards requests to
- * Vault.
- */
-export function inviteSteps(hub: OpenHub, name: string, vaultAddress: string, page: string | undefined): string[] {
+/** Returns the steps for redeeming an invite. `page` is the address of a shared web UI. */
+export function inviteSteps(hub: OpenHub, name: string, address: string, page: string | undefined): string[] {
   const intro = `Ask ${name} to run this command in a clone of the hub's repository and paste the invite link:`
   const login = `  ${commandLine('login --invite', hub.environment)}`
   const browser = `The link also works in a browser${page === undefined ? ` on a machine that runs ${plenum('ui')}` : ''}.`
   if (hub.target.kind === 'remote') return [intro, login, browser]
-  const isLocal = isLoopback(vaultAddress)
-  const address = isLocal && page !== undefined ? `${new URL(page).origin}/env/${hub.environment}` : vaultAddress
   const steps = [intro, `  export VAULT_ADDR=${address}`, login, browser]
   if (!isLoopback(address)) return steps
   const server = hub.target.kind === 'service' ? LOCAL_VAULT.service : plenum('up', hub.environment)

@@ -12,7 +12,7 @@ import {
 } from '../../../hub/index.ts'
 import type { EnteredEntry, EnteredField } from '../../entries/index.ts'
 import { type OpenHub, requireProject } from '../../../core/runtime/open-hub.ts'
-import { Sensitive } from '../../../base/sensitive/index.ts'
+import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { WHOLE_URL } from '../../../base/text/whole-url.ts'
 import { badValue } from '../../../core/entries/change-fields.ts'
 import { connectionEnvName, variableEnvName } from '../../../airflow/index.ts'

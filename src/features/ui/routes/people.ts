@@ -11,6 +11,8 @@ import { capabilitiesOn } from '../../../core/apply/index.ts'
 import { ifDenied } from '../../../core/health/denied.ts'
 import { listSignedIn, readAuthMounts } from '../../../vault/index.ts'
 import { peopleMount } from '../../../hub/index.ts'
+export type ListedHolder = AllPeople['holders'][number]
+
 export interface PeopleScreen {
   /** Undefined if the visitor may not list them. */
   readonly people: AllPeople | undefined
