@@ -1,14 +1,20 @@
 /**
- * Measures the web UI's entry list in Chromium with 50 and 5,000 entries, on the embedded server and HashiCorp Vault.
+ * Measures how the web UI opens Entries in Chromium, with 10,000 entries in 50 projects, on OpenBao and HashiCorp Vault.
+ * The figures in brackets are those of another build, whose bin/plenum.js is named by PLENUM_BENCH_BASELINE.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { findChromium, NO_CHROMIUM, startChromium } from '../scripts/chromium.mjs'
-import { vaultProgram } from '../scripts/vault.mjs'
+import { BUILDS } from './generated-hub.mjs'
 import { serveHub } from './served-hub.mjs'
-import { plenumServer, realVault } from './servers.mjs'
+import { realVault } from './servers.mjs'
 
-const PROJECTS = 10
-const named = (count, make) => Object.fromEntries(Array.from({ length: count }, (_, index) => make(index)))
-const median = (values) => Math.round(values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)])
+const POLICIES = { operator: 'operator', '`edit` in one project': 'edit-p3' }
+/** `plenum ui` treats a forwarded request as a hosted server does. */
+const HEADERS = { hosted: { 'X-Forwarded-For': '127.0.0.1' }, local: {} }
+/** A hosted server keeps a token's catalogs for ten seconds, and every round must start without them. */
+const PAUSE_MS = 10_500
+
+const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1]
 
 /** Runs in the browser. Each measurement ends when the next frame has been drawn. */
 async function measure() {
@@ -16,70 +22,74 @@ async function measure() {
   while (document.querySelector('.entries .age') === null) await drawn()
   const usable = performance.now()
   while (document.querySelector('.entries-status [aria-disabled=true]') !== null) await drawn()
-  const live = performance.now()
+  const received = ['navigation', 'resource'].flatMap((type) => performance.getEntriesByType(type))
   const filter = document.querySelector('.search')
   const keys = []
-  for (const letter of 'p3_db_1') {
+  for (const letter of 'p3_c1') {
     const began = performance.now()
     filter.value += letter
     filter.dispatchEvent(new Event('input'))
     await drawn()
     keys.push(performance.now() - began)
   }
-  const requests = performance.getEntriesByType('resource').filter(({ name }) => name.includes('/v1/')).length
-  return { usable, live, requests, key: Math.max(...keys) }
+  return { usable, kilobytes: received.reduce((sum, one) => sum + one.transferSize, 0) / 1000, key: Math.max(...keys) }
 }
 
-async function openList(context, address) {
+async function openList({ context, sample }) {
+  const before = sample.vaultRequests()
   const tab = await context.newPage()
-  await tab.goto(`${address}/ui/entries`, { waitUntil: 'commit' })
-  const times = await tab.evaluate(measure)
+  await tab.addInitScript(() => performance.setResourceTimingBufferSize(100_000))
+  await tab.goto(`${sample.address}/ui/entries`, { waitUntil: 'commit' })
+  const figures = await tab.evaluate(measure)
   await tab.close()
-  return times
+  return { ...figures, requests: sample.vaultRequests() - before }
 }
 
-/** Ten projects, each with a DAG that uses 50 of its connections. */
-function hubOf(entries) {
-  const connection = { conn_type: 'postgres', host: 'db.example.com', password: { generate: {} } }
-  const projects = named(PROJECTS, (project) => [
-    `p${project}`,
-    { connections: named(entries / PROJECTS, (index) => [`project_p${project}_db_${index}`, connection]) },
-  ])
-  const dags = named(PROJECTS, (project) => [
-    `p${project}_load`,
-    Object.keys(projects[`p${project}`].connections).slice(0, 50),
-  ])
-  return { projects, dags }
-}
-
-export async function page({ quick, print, note }) {
-  if (findChromium() === undefined) return note(`the web UI is not measured: ${NO_CHROMIUM}`)
-  const browser = await startChromium()
-  print(
-    '\n| server | entries | from a new tab to a usable list, ms | to the last response, ms | requests | slowest keystroke in the search, ms |',
-  )
-  print('|---|---|---|---|---|---|')
-  for (const start of [plenumServer, () => realVault([vaultProgram()])]) {
-    for (const entries of [50, 5000]) {
-      const server = await start()
-      if (server === undefined) {
-        note('the web UI is not measured on HashiCorp Vault: there is no `vault` on PATH')
-        break
-      }
-      try {
-        const sample = await serveHub(hubOf(entries), server)
-        const context = await browser.newContext()
-        await sample.signIn(context)
-        const rounds = []
-        while (rounds.length < (quick ? 1 : 5)) rounds.push(await openList(context, sample.address))
-        const figures = ['usable', 'live', 'requests', 'key'].map((name) => median(rounds.map((round) => round[name])))
-        print(`| ${[server.name, entries, ...figures].map((one) => one.toLocaleString('en')).join(' | ')} |`)
-        await context.close()
-        await sample.close()
-      } finally {
-        await server.stop()
-      }
-    }
+/** Returns the rounds of each build, after one round of warm-up. */
+async function visit(browser, samples, { policy, kind, count }) {
+  const visitors = []
+  for (const sample of samples) {
+    const context = await browser.newContext({ extraHTTPHeaders: HEADERS[kind] })
+    await sample.signIn(context, policy)
+    visitors.push({ context, sample, rounds: [] })
   }
-  await browser.close()
+  for (let round = 0; round <= count; round += 1) {
+    if (kind === 'hosted' && round > 0) await sleep(PAUSE_MS)
+    for (const visitor of visitors) visitor.rounds.push(await openList(visitor))
+  }
+  for (const { context } of visitors) await context.close()
+  return visitors.map(({ rounds }) => rounds.slice(1))
+}
+
+export async function page({ quick, objects = 10_000, print, note }) {
+  if (findChromium() === undefined) return note(`the web UI is not measured: ${NO_CHROMIUM}`)
+  await using browser = await startChromium()
+  print(`\n| Vault | Role | Server | First page, ms | Requests to Vault | To the browser, kB | Slowest keystroke, ms |`)
+  print('|---|---|---|---|---|---|---|')
+  for (const program of ['bao', 'vault']) {
+    await using stack = new AsyncDisposableStack()
+    const samples = []
+    for (const [build, plenum] of BUILDS) {
+      const server = await realVault([program])
+      if (server === undefined) break
+      stack.defer(() => server.stop())
+      note(`applying ${objects} entries to ${server.name} with ${build} build ...`)
+      const sample = await serveHub(plenum, server, objects)
+      stack.defer(() => sample.close())
+      samples.push({ ...sample, name: server.name })
+    }
+    if (samples.length === 0) {
+      note(`skipped: ${program} is not on PATH`)
+      continue
+    }
+    for (const [role, policy] of Object.entries(POLICIES))
+      for (const kind of Object.keys(HEADERS)) {
+        const builds = await visit(browser, samples, { policy, kind, count: quick ? 1 : 5 })
+        const cells = ['usable', 'requests', 'kilobytes', 'key'].map((name) => {
+          const [own, other] = builds.map((rounds) => Math.round(median(rounds.map((one) => one[name]))))
+          return `${own.toLocaleString('en')}${other === undefined ? '' : ` (${other.toLocaleString('en')})`}`
+        })
+        print(`| ${[samples[0].name, role, kind, ...cells].join(' | ')} |`)
+      }
+  }
 }

@@ -1,43 +1,50 @@
-/** Applies a hub to a running server, and serves its web UI. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+/** Applies a generated hub with one build of Plenum, and runs that build's `plenum ui`. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { stringify } from 'yaml'
-import { root } from '../scripts/setup.mjs'
+import { delayingProxy } from './delaying-proxy.mjs'
+import { generatedHub } from './generated-hub.mjs'
+import { call } from './servers.mjs'
 
-/** Applies the hub and serves its web UI. `dags` lists the connections that each DAG uses. */
-export async function serveHub({ projects, dags }, { address, token }) {
-  const { applyHub, openHub, silent } = await import(pathToFileURL(join(root, 'dist/api/index.js')).href)
-  const { serveUi } = await import(pathToFileURL(join(root, 'dist/features/ui/serve.js')).href)
-  const folder = mkdtempSync(join(tmpdir(), 'plenum-page-'))
-  writeFileSync(join(folder, 'token'), token, { mode: 0o600 })
-  const environments = { dev: { vault: { address, auth: { token: { file: 'token' } } } } }
-  const declared = { version: 1, hub: 'bench', airflow: { version: '3.3', provider: '4.8' }, environments, projects }
-  writeFileSync(join(folder, 'plenum.yaml'), stringify(declared, { aliasDuplicateObjects: false }))
-  mkdirSync(join(folder, 'dags'))
-  for (const [dag, ids] of Object.entries(dags)) {
+/** Each project has a DAG that uses its connections. `plenum` is the build's `bin/plenum.js`. */
+export async function serveHub(plenum, server, entries) {
+  const proxy = await delayingProxy(server.address, 0)
+  const hub = generatedHub({ ...server, address: proxy.address }, entries)
+  const connections = hub.paths.flatMap((path) => /connections\/(.+)/.exec(path)?.[1] ?? [])
+  mkdirSync(join(hub.folder, 'dags'))
+  for (const [dag, ids] of Map.groupBy(connections, (id) => id.split('_')[0])) {
     const tasks = ids.map((id) => `    SQLExecuteQueryOperator(task_id="${id}", conn_id="${id}")\n`).join('')
-    writeFileSync(join(folder, `dags/${dag}.py`), `from airflow.sdk import DAG\n\nwith DAG("${dag}"):\n${tasks}`)
+    writeFileSync(join(hub.folder, `dags/${dag}.py`), `from airflow.sdk import DAG\n\nwith DAG("${dag}"):\n${tasks}`)
   }
-  const how = { observer: silent, signal: new AbortController().signal, approve: async () => true }
-  const hub = openHub({ hub: folder, environment: 'dev' }, silent)
-  await applyHub(hub, how)
-  const ui = await serveUi(hub, { ...how, port: 0 })
+  await hub.run(process.execPath, plenum, 'apply', '--yes')
+  const ui = spawn(process.execPath, [plenum, 'ui', '--port', '0', '--no-open', '--json'], {
+    cwd: hub.folder,
+    env: hub.env,
+    stdio: ['ignore', 'pipe', 'ignore'],
+  })
+  const ended = once(ui, 'close')
+  const [said] = await Promise.race([once(ui.stdout, 'data'), ended])
+  const address = /http:[^"]+(?=\/ui\/)/.exec(said)?.[0]
+  if (address === undefined) throw new Error(`plenum ui did not start: ${said}`)
   return {
-    address: ui.address,
-    /** Signs in and leaves the tab open, because new tabs get their token from it. */
-    async signIn(context) {
+    address,
+    vaultRequests: () => proxy.answers(),
+    /** Signs in with one of the hub's policies. The tab stays open, because new tabs get their token from it. */
+    async signIn(context, policy) {
+      const { auth } = await call(server, 'POST', 'auth/token/create', { policies: [`plenum-bench-${policy}`] })
       const tab = await context.newPage()
-      await tab.goto(`${ui.address}/ui/dev/look-up`)
+      await tab.goto(`${address}/ui/dev/look-up`)
       await tab.getByRole('button', { name: 'Token' }).click()
-      await tab.getByLabel('Token', { exact: true }).fill(token)
+      await tab.getByLabel('Token', { exact: true }).fill(auth.client_token)
       await tab.keyboard.press('Enter')
       await tab.getByLabel('conn_id').waitFor()
     },
     async close() {
-      await ui.close()
-      rmSync(folder, { recursive: true })
+      ui.kill()
+      await ended
+      await proxy.close()
+      hub.remove()
     },
   }
 }
