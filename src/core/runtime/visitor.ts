@@ -5,9 +5,13 @@
 import { devNull } from 'node:os'
 import { join } from 'node:path'
 import { configFolder } from './config-folder.ts'
+import type { FoundHub } from './find-hub.ts'
 import type { OpenHub, Visitor } from './open-hub.ts'
 import { envSourceOf } from './process-env.ts'
 import { runFolder } from './run-folder.ts'
+
+/** Where a hub without a checkout claims to be. */
+export const NO_CHECKOUT: FoundHub = { folder: join(devNull, 'plenum'), file: join(devNull, 'plenum/plenum.yaml') }
 
 type Visited = Pick<OpenHub, 'visitor'>
 
@@ -23,8 +27,8 @@ export const editsFiles = ({ visitor }: Visited): boolean => (visitor?.checkout 
 export function withoutCheckout(open: OpenHub, visitor: Omit<Visitor, 'checkout'>): OpenHub {
   const { name, prefix, airflow, vault, teams, environments } = open.hub
   const { environment, target, commandName, consent } = open
-  const folder = join(devNull, 'plenum')
-  const place = { file: join(folder, 'plenum.yaml'), folder, envFiles: [] }
+  const { folder } = NO_CHECKOUT
+  const place = { ...NO_CHECKOUT, envFiles: [] }
   return {
     hub: { name, prefix, airflow, vault, teams, environments, ...place, projects: [], entries: [] },
     environment,
