@@ -3,6 +3,7 @@
  * errors. The code in `src/hub` can access environment variables and the disk only through this module.
  */
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
+import { devNull } from 'node:os'
 import { basename, relative } from 'node:path'
 import {
   type Declaration,
@@ -334,8 +335,10 @@ export function problemOf({ code, at, path, text, hint }: HubMessage): Problem {
 /** @throws {CommandError} if the hub has no project of this name */
 export function requireProject({ file, projects }: Hub, project: string): void {
   if (projects.some(({ name }) => name === project)) return
-  throw new CommandError('project-unknown', `project ${JSON.stringify(project)} not found in ${shown(file)}`, {
-    hint: `available projects: ${projects.map(({ name }) => name).join(', ')}; choose one with --project`,
+  // A hub without a checkout has only the projects that a visitor of the web UI may see.
+  const [place, how] = file.startsWith(devNull) ? ['your projects', ''] : [shown(file), '; choose one with --project']
+  throw new CommandError('project-unknown', `project ${JSON.stringify(project)} not found in ${place}`, {
+    hint: `available projects: ${projects.map(({ name }) => name).join(', ')}${how}`,
     status: 2,
   })
 }
