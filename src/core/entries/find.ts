@@ -175,7 +175,12 @@ async function unlistedVariable(session: Session, given: string): Promise<Entry 
   const found = (
     await mapBounded(ids, client.pace, async (id) => (await undeclaredNamed(session, ['secret'], id)) ?? [])
   ).flat()
-  return requireUnambiguous(found.filter(({ stored }) => isLive(stored))) ?? found[0]
+  return (
+    requireUnambiguous(
+      session,
+      found.filter(({ stored }) => isLive(stored)),
+    ) ?? found[0]
+  )
 }
 
 /** Like `entryNamed`, but never takes the name for an environment variable's. @throws {CommandError | VaultError} */
@@ -194,7 +199,7 @@ export async function entryWithId(
     const own = await undeclaredNamed(session, kinds, id)
     if (isLive(own?.stored)) return own
   }
-  const declared = requireUnambiguous(ofTeam.length > 0 ? ofTeam : all)
+  const declared = requireUnambiguous(session, ofTeam.length > 0 ? ofTeam : all)
   if (declared !== undefined) {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
     if (stored !== 'hidden') return declaredEntry(declared, stored)
@@ -234,7 +239,12 @@ async function undeclaredNamed(session: Session, kinds: readonly Kind[], id: str
       : undeclaredEntry(hub, path, stored).filter((one) => one.id === id)
   })
   const newestFirst = found.flat().sort((a, b) => (b.stored?.updatedAt ?? 0) - (a.stored?.updatedAt ?? 0))
-  return requireUnambiguous(newestFirst.filter(({ stored }) => isLive(stored))) ?? newestFirst[0]
+  return (
+    requireUnambiguous(
+      session,
+      newestFirst.filter(({ stored }) => isLive(stored)),
+    ) ?? newestFirst[0]
+  )
 }
 
 /** Returns the error for an entry that has no value in Vault. */
@@ -284,12 +294,17 @@ export function entryExistsError(session: Session, entry: Entry): CommandError {
   })
 }
 
-function requireUnambiguous<One extends Pick<Entry, 'kind' | 'id'>>(found: readonly One[]): One | undefined {
+function requireUnambiguous<One extends Pick<Entry, 'kind' | 'id'>>(
+  { visitor }: Session,
+  found: readonly One[],
+): One | undefined {
   if (found.length < 2) return found[0]
   const names = [...new Set(found.map(({ kind, id }) => visible(`${kind}:${id}`)))]
   const hint =
     names.length > 1
       ? `specify ${names.join(' or ')}`
-      : 'several teams use this ID. To choose one entry, declare it as `external` in its project'
+      : visitor !== undefined
+        ? 'several teams use this ID: choose one under Entries'
+        : 'several teams use this ID. To choose one entry, declare it as `external` in its project'
   throw usageError(`ambiguous ID: ${found.length} entries match`, hint)
 }
