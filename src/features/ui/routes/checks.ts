@@ -78,7 +78,8 @@ export const WHY: Action<Lookup> = action(
     const found = await explainLookUp(open, name, { ...visit, project, namesOnly: !readsValues })
     const { ok, outcome, reason, hint, steps, entry } = found
     const others = otherChecks(found, false).map((one) => ({ text: describeCheck(one), hint: one.hint ?? undefined }))
-    return { ok, outcome, reason, hint, steps, entry, headline: headlineOf(found), others }
+    const headline = headlineOf(isVariable ? { ...found, id } : found)
+    return { ok, outcome, reason, hint, steps, entry, headline, others }
   },
   { ifUnavailable: ({ hub }) => `If Airflow cannot reach Vault either, ${outageEffect(hub)}` },
 )
