@@ -74,8 +74,8 @@ function OpenEntry({ env, loaded, draft, reload }: OpenProps) {
 
   const reviewEdits = (base: EntryView, typed: Edits) => {
     const entered = enteredFields(base, typed)
-    if (Object.keys(entered).length > 0)
-      setReview({ action: 'save', entry: name, version: base.written?.version ?? 0, fields: entered })
+    const shown = base.state === 'there' ? (base.written?.version ?? 0) : 0
+    if (Object.keys(entered).length > 0) setReview({ action: 'save', entry: name, version: shown, fields: entered })
   }
   const finish = ([written]: readonly Reviewed[]) => {
     setReview(undefined)

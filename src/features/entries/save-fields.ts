@@ -32,7 +32,7 @@ export interface EnteredField extends Pick<FieldValue, 'isJson'> {
 export interface EnteredEntry extends NamedEntry {
   /** By the field's name. Null removes the field. */
   readonly fields: ReadonlyMap<string, EnteredField | null>
-  /** The version that the form showed. Default: the newest. */
+  /** The version whose value the form showed, or 0 if it showed none. Default: the newest. */
   readonly version?: number | undefined
   /** Removes the other fields. Default false. */
   readonly isWhole?: boolean | undefined
@@ -48,10 +48,10 @@ export function saveFields(hub: OpenHub, entered: EnteredEntry, options: ChangeO
       throw new CommandError('entry-exists', `${titleOf(entry)} belongs to project ${entry.project}`, {
         hint: 'choose that project, or another ID',
       })
-    const isBehind = entry !== undefined && version !== undefined && version !== versionOf(entry)
     if (entry === undefined || !isLive(entry.stored)) {
-      if (entry?.stored && isBehind) throw raceLost(session, entry)
       const blank = entry ?? { kind, id, project, path: '', declared: undefined, stored: undefined }
+      // A deletion leaves the version as it is.
+      if (version !== undefined && version > 0) throw raceLost(session, blank)
       const value = withChanges(new Map(), changesOf(blank, new Map(), entered))
       if (value.size === 0) throw badValue(`${titleOf(blank)} has no value`, 'fill in a field')
       return addIn(session, { kind, id, project: entry?.declared?.project ?? project, value }, options)
@@ -60,6 +60,7 @@ export function saveFields(hub: OpenHub, entered: EnteredEntry, options: ChangeO
     await requireOneOwner(session, entry)
     const content = await readContent(session, entry)
     if (content === undefined) throw entryMissingError(session, entry)
+    const isBehind = version !== undefined && version !== versionOf(entry)
     // A repeated request changes nothing, and is no conflict.
     const approve: ChangeOptions['approve'] = (review) =>
       isBehind ? Promise.reject(raceLost(session, entry)) : options.approve(review)

@@ -45,7 +45,7 @@ export type EntryChange =
   | {
       readonly action: 'save'
       readonly entry: EntryName
-      /** The version that the form shows, or 0. */
+      /** The version whose value the form shows, or 0 if it shows none. */
       readonly version: number
       /** Null removes the field. */
       readonly fields: Readonly<Record<string, { readonly text: string; readonly isJson?: boolean | undefined } | null>>
