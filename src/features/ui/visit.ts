@@ -13,7 +13,7 @@ import { type Hub, catalogPath, vaultNameOf, type Project } from '../../hub/inde
 import { type OpenHub, reopenHub, type Visitor } from '../../core/runtime/open-hub.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { type VaultClient, lookupSelf, staticToken } from '../../vault/index.ts'
+import { type VaultClient, VaultError, lookupSelf, staticToken } from '../../vault/index.ts'
 import type { Vaults } from './environment-vault.ts'
 import { type VisibleHub, readVisibleHub } from '../../core/apply/applied-hub.ts'
 import { withoutCheckout } from '../../core/runtime/visitor.ts'
@@ -81,6 +81,8 @@ export class Visits {
         const limit = AbortSignal.timeout(TOKEN_CHECK_MS)
         await lookupSelf(client, AbortSignal.any([signal, limit])).catch((cause: unknown) => {
           if (limit.aborted) throw new CommandError('vault-timeout', `Vault in ${name} did not respond`, { cause })
+          if (cause instanceof VaultError && cause.code === 'vault-sealed')
+            throw new CommandError(cause.code, `Vault in ${name} is sealed`, { hint: "tell the hub's operator", cause })
           throw isDenied(cause) ? new SignedOut() : cause
         })
         return work({ own: { ...hub, consent: ONLY_VAULT, commandName: 'ui' }, visitor: { token, endpoint }, client })
