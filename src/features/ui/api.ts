@@ -94,7 +94,7 @@ export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions
 }
 
 /** A reverse proxy can expose `plenum ui` to other users even if it was started without `--url`. */
-function isForwarded({ headers }: IncomingMessage): boolean {
+export function isForwarded({ headers }: IncomingMessage): boolean {
   return Object.keys(headers).some((name) => /^(?:forwarded|via|x-real-ip|x-forwarded-.+)$/.test(name))
 }
 

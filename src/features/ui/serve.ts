@@ -29,7 +29,7 @@ import { refusal, type Reply, send } from './reply.ts'
 import { routeOf } from './route.ts'
 import { redirectSsoForm } from './sso-form.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { type Api, apiOf } from './api.ts'
+import { type Api, apiOf, isForwarded } from './api.ts'
 
 export interface ServeUiOptions extends UiAddressOptions {
   /** The folder with the web UI's files. Default: the files in this package. */
@@ -159,7 +159,8 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
     case 'home':
       return { status: 302, body: '', headers: { location: '/ui/' } }
     case 'file':
-      return route.name === 'hub.json' ? { status: 200, body: JSON.stringify(describe(site)) } : site.page(route.name)
+      if (route.name !== 'hub.json') return site.page(route.name)
+      return { status: 200, body: JSON.stringify(describe(site, site.isLocal && !isForwarded(response.req))) }
     case 'sso-form':
       return redirectSsoForm(route.path, response.req)
     case 'challenge':
@@ -180,7 +181,7 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
   }
 }
 
-function describe({ hub: open, vaults, isLocal, isPublishing }: Site): UiHub {
+function describe({ hub: open, vaults, isPublishing }: Site, isLocal: boolean): UiHub {
   return {
     hub: declaredName(open.hub),
     environment: open.environment,
