@@ -168,7 +168,7 @@ it('shows settings without any secret, and reveals one secret at a time for a mi
   expect([await row(person, 'Database'), await person.holdsValue()]).toEqual([expect.stringContaining('shop'), false])
   await open(person, 'connections/late')
   await person.press('Show settings')
-  await person.sees('Valid connection format')
+  await person.sees('Hide settings')
   expect(await inputs(person, 'Host', 'Password')).toEqual(['late-db', ''])
 })
 
@@ -211,7 +211,7 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   const person = await as('edit', 'connections/feed')
   await person.inspects('Rejected by the target service')
   expect(await section(person, 'Rotation')).toMatch(
-    /password, every 90 d, manually\s+Last\s+Never\s+Next\s+\d{4}-.*in 89 d.*plenum rotate feed --check --tested -e dev/s,
+    /password, every 90 d, manually\s+Last\s+Never\s+Next\s+\d{4}-.*rejected the stored credentials.*plenum rotate feed --check --tested\n/s,
   )
   await person.enter('token', CANARY)
   await person.save(2)
@@ -223,10 +223,10 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   await person.save(3)
   expect((await metadataOf('feed')).marks['plenum-login']).toBe('stale 2')
   await person.sees('Not tested since the last change')
-  await person.sees('The entry has changed since')
+  await person.sees('unless the latest change was a rotation')
 
   await person.press('Restore version 1')
-  await person.inspects('Logins will fail if the service expects a different password')
+  await person.inspects('The restored login was not tested')
   const feed = {
     kind: 'connection',
     id: 'feed',
@@ -237,8 +237,8 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   await inSession(hub.open(), AGREEING, 'change', (session) => recordRevoked(session, [feed]))
   const operator = await as('operator', 'connections/feed')
   await operator.press('Restore version 1')
-  await operator.press('Save version 4')
-  await operator.sees('This value of extra.token, password was revoked.')
+  await operator.sees('This value for password of connection feed was revoked.')
+  expect(await operator.page.getByRole('button', { name: /^Save/ }).count()).toBe(0)
   expect((await metadataOf('feed')).version).toBe(3)
 })
 
@@ -269,11 +269,11 @@ it('shows an unfinished rotation, and explains what is unknown without an index'
   await publish(published.replace('"stage":null,"isStopped":false', '"stage":"set","isStopped":true'))
   await person.page.reload()
   await person.sees('A rotation stopped before it finished')
-  await person.sees('plenum rotate feed -e dev')
+  await person.sees(/^plenum rotate feed$/)
 
   await call('POST', `delete/${path}`, { versions: Array.from({ length: 10 }, (_, index) => index + 1) })
-  await open(person, 'connections/orders')
-  await person.sees('orders-db:5432')
+  await person.page.reload()
+  await person.sees('HTTP feed')
   expect([await section(person, 'Used by'), await section(person, 'Rotation')]).toEqual([
     expect.stringContaining('Not known'),
     expect.stringContaining('Not known'),
@@ -319,11 +319,12 @@ it('checks and converts a pasted key, and offers to generate neither the key nor
   await person.field('Private key').fill(pem)
   expect(await generate.count()).toBe(0)
   await person.press('Review changes')
-  await person.sees('were not checked together')
+  await person.sees('the hook uses password as its passphrase')
   await person.save((await metadataOf('lake')).version + 1)
   expect(await hub.read('connections/lake')).toMatchObject({ extra: { private_key_content: btoa(pem) } })
 
+  await hub.write('variables/limits', { value: '[1]' })
   await open(person, 'variables/limits')
   await person.enter('value', '[1, 2,]')
-  await person.sees('not valid JSON')
+  await person.sees('holds JSON, but the new value is not valid JSON')
 })

@@ -72,7 +72,7 @@ it('pastes five keys with one save, then changes, restores and removes one', asy
   expect([await got('TILL_KEY'), await got('MAIL_KEY')]).toEqual([`${CANARY}TILL_KEY`, `${CANARY}mail`])
 
   await person.press('Delete')
-  await person.inspects('Also removes it from')
+  await person.inspects(/Also edits .*plenum\.yaml/)
   await save()
   expect([listed().TILL_KEY, await got('TILL_KEY'), await got('MAIL_KEY')]).toEqual([
     undefined,

@@ -11,7 +11,7 @@ import { pythonOf } from '../airflow/airflow.helper.ts'
 import { startBackend } from '../airflow/backend.helper.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
-import { AGREEING, CANARY, serve, useBrowser, visit } from './visitor.helper.ts'
+import { AGREEING, CANARY, SERVERS, type Server, serve, useBrowser, visit } from './visitor.helper.ts'
 
 useTeamsTarget()
 useBrowser()
@@ -27,10 +27,10 @@ async function start(teams: string): Promise<void> {
   ui = await serve((await hub.up()).open())
 }
 
-async function as(policy: string, path = 'entries') {
+async function as(policy: string, path = 'entries', server: Server = 'local') {
   const body = { policies: [`plenum-${hub.name}-${policy}`], display_name: policy }
   const token = String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
-  return visit(`${ui.address}/ui/${path}`, { token })
+  return visit(`${ui.address}/ui/${path}`, { token, server })
 }
 
 describe('with `teams: together`', () => {
@@ -79,14 +79,14 @@ describe('with `teams: together`', () => {
     await person.inspects('broker')
     expect([await writing.count(), await person.field('Select broker').isDisabled()]).toEqual([0, true])
     await person.press('Access')
-    await person.sees('Secrets of tradingread')
+    await person.sees(/^tradingread$/)
     await person.press('Entries', 'broker', 'Reveal Password')
     await person.sees('Hide (')
     expect([await writing.count(), person.reads.length]).toEqual([0, 1])
     await person.press('Hide Password', 'Look it up')
     await person.type('conn_id', 'project_trading_odd')
     await person.press('Look up')
-    await person.sees('The entry is in Vault, but')
+    await person.sees('The entry exists in Vault, but')
     expect(await writing.count()).toBe(0)
   })
 
@@ -94,19 +94,22 @@ describe('with `teams: together`', () => {
     await hub.write('connections/risk_ledger', { conn_type: 'mysql', username: CANARY })
     const person = await as('operator', 'dev/look-up/connection/risk-ledger')
     await person.press('Look up risk_ledger')
-    await person.inspects("The conn_id `risk_ledger` isn't defined")
+    await person.inspects("The conn_id risk_ledger isn't defined")
     expect(person.reads).toEqual([])
     await person.press('Look up')
-    await person.sees('a new single-use secret ID')
-    await person.press('Rename username to login', 'Save version 2')
-    await person.sees('Airflow’s role can read risk_ledger')
+    await person.sees('with a temporary secret ID')
+    await person.press('Open the entry', 'Remove username')
+    await person.enter('Login', CANARY)
+    await person.save(2)
+    await person.press('Look it up', 'Look up')
+    await person.sees('Connection risk_ledger was found')
     expect(await hub.read('connections/risk_ledger')).toEqual({ conn_type: 'mysql', login: CANARY })
   })
 
   it('changes a password, shows who changed it, and restores the previous version', async () => {
     const before = await hub.read('connections/warehouse')
     const person = await as('edit', 'dev/connections/broker')
-    await person.inspects('From BROKER_PASSWORD')
+    await person.inspects('From $BROKER_PASSWORD')
     await person.sees('plenum apply -e dev')
     expect(await person.page.getByRole('textbox').count()).toBe(0)
     await person.press('Entries')
@@ -114,9 +117,7 @@ describe('with `teams: together`', () => {
     for (const key of ['/', ...'wareh', 'ArrowDown', 'Enter']) await person.key(key)
     await person.enter('Password', CANARY)
     await person.save(2)
-    expect(person.requests.find((one) => one.startsWith('PATCH'))).toContain(
-      ` {"data":{"password":"${CANARY}"},"options":{"cas":1}}`,
-    )
+    expect(await hub.read('connections/warehouse')).toEqual({ ...(before as object), password: CANARY })
     expect(person.reads).toEqual([])
     expect(await hub.plan()).toMatchObject({ changes: [], drifted: [] })
     await person.sees(/^v2token-edit.*web UI: password/)
@@ -201,7 +202,7 @@ describe('with `teams: apart`', () => {
     await person.enter('Password', 'wrong')
     await person.sees('Wrong username or password')
     await person.enter('Password', `${CANARY}-mine`)
-    await person.sees('You do not have access to project analytics in dev')
+    await person.sees('Project "analytics" not found in your projects')
     await person.press('Entries', 'prices')
     await person.sees('You do not have permission to read the values, but you can replace them')
     await person.enter('Password', CANARY)
@@ -212,7 +213,7 @@ describe('with `teams: apart`', () => {
     })
     expect(await hub.plan()).toMatchObject({ changes: [], drifted: [] })
     await person.press('Access')
-    await person.sees('Secrets of tradingreplace')
+    await person.sees(/^tradingreplace$/)
   })
 
   it("runs a lookup as one team's task, and deletes an entry along with its copy", async () => {
@@ -222,9 +223,9 @@ describe('with `teams: apart`', () => {
     await hub.apply()
     expect(await hub.read('variables/analytics/limit?version=1')).toEqual({ value: 'older' })
     const person = await as('operator', 'dev/look-up/connection/broker?project=analytics')
-    await person.sees('The entry belongs to trading and is not shared with analytics')
+    await person.sees('The entry belongs to project trading, which does not share it')
     await person.enter('conn_id', 'logs')
-    await person.sees('Airflow’s role can read logs')
+    await person.sees('Connection logs was found')
     await person.press('Entries')
     await person.sees('limit')
     expect(await person.page.getByRole('link', { name: 'limit' }).count()).toBe(1)
@@ -267,61 +268,73 @@ describe('with a catalog that its team has forged', () => {
     original = JSON.parse(String(field(stored, 'data', 'data', 'json')))
   })
 
-  it("writes another team's password only to that team, whatever the catalog claims", async () => {
-    await asTeam(`${CONNECTIONS}/analytics/broker`, { conn_type: 'http' })
-    await forge(
-      [claim('broker', 'trading', ['analytics']), claim('broker', 'analytics'), claim('fresh', 'analytics')],
-      {
-        project: 'trading',
-        vaultName: 'trading',
-        teams: 'together',
-        vault: { mount: 'a', connections: `${CONNECTIONS}/analytics`, variables: 'b', projects: 'c' },
-      },
-    )
-    const person = await as('operator', 'dev/connections/broker')
-    await person.sees('Several projects have an entry named broker in dev: analytics, trading')
-    await person.press('Entries')
-    await person.inspects(/catalog of analytics in dev contains items .* Ignored: entry "broker"/)
-    await person.press('New entry')
-    await person.choose('Project', 'trading')
-    await person.enter('Name', 'fresh')
-    await person.sees('fresh is declared by project analytics')
-    await person.key('Escape')
-    await person.press('broker')
-    await person.enter('Password', CANARY)
-    await person.save(2)
-    expect(await hub.read('connections/trading/broker')).toMatchObject({ password: CANARY })
-    expect(await hub.read('connections/analytics/broker')).toEqual({ conn_type: 'http' })
-  })
+  it.each(SERVERS)(
+    "writes another team's password only to that team, whatever the catalog claims (%s)",
+    async (server) => {
+      const version = SERVERS.indexOf(server) + 2
+      await asTeam(`${CONNECTIONS}/analytics/broker`, { conn_type: 'http' })
+      await forge(
+        [claim('broker', 'trading', ['analytics']), claim('broker', 'analytics'), claim('fresh', 'analytics')],
+        {
+          project: 'trading',
+          vaultName: 'trading',
+          teams: 'together',
+          vault: { mount: 'a', connections: `${CONNECTIONS}/analytics`, variables: 'b', projects: 'c' },
+        },
+      )
+      const person = await as('operator', 'dev/connections/broker', server)
+      // A local server has the checkout, in which only trading declares the ID.
+      await person.sees(
+        server === 'local' ? 'Entries / trading / connection' : 'Several teams use this ID: choose one under Entries',
+      )
+      await person.press('Entries')
+      await person.inspects(
+        server === 'local' ? 'symbols' : /catalog of project analytics has invalid items.*entry "broker"/,
+      )
+      await person.press('New entry')
+      await person.choose('Project', 'trading')
+      await person.enter('Name', 'fresh')
+      await person.sees(server === 'local' ? 'Entries / trading / connection' : 'This name already exists')
+      await person.key('Escape')
+      await person.page.goto(`${ui.address}/ui/entries`)
+      await person.sees('symbols')
+      await person.press('broker')
+      await person.enter('Password', CANARY + server)
+      await person.save(version)
+      expect(await hub.read('connections/trading/broker')).toMatchObject({ password: CANARY + server })
+      expect(await hub.read('connections/analytics/broker')).toEqual({ conn_type: 'http' })
+    },
+  )
 
-  it("neither replaces nor creates a copy that the team's policy does not cover", async () => {
+  it.each(SERVERS)("neither replaces nor creates a copy that the team's policy does not cover (%s)", async (server) => {
+    const planted = `planted_${server}`
     await asTeam(`${CONNECTIONS}/analytics/logs`, { conn_type: 'http', password: 'mine' })
-    await forge([claim('logs', 'analytics', ['shared', 'trading']), claim('planted', 'analytics', ['trading'])])
+    await forge([claim('logs', 'analytics', ['shared', 'trading']), claim(planted, 'analytics', ['trading'])])
     const before = await hub.read('connections/shared/logs')
-    const person = await as('operator', 'dev/connections/logs?project=analytics')
+    const person = await as('operator', 'dev/connections/logs?project=analytics', server)
     await person.enter('Password', CANARY)
-    await person.sees(
-      /will not be updated, because Plenum cannot confirm that they are copies of this entry: \S+shared\/logs, \S+trading\/logs/,
-    )
-    await person.save(2)
-    expect(await hub.read('connections/shared/logs')).toEqual(before)
-    // The local list shows only the entries in plenum.yaml, so it has no link to the planted entry.
-    await person.page.goto(person.page.url().replace('/logs?', '/planted?'))
+    await person.save(2 * SERVERS.indexOf(server) + 2)
+    expect(await hub.read('connections/analytics/logs')).toMatchObject({ password: CANARY })
+    expect([await hub.read('connections/shared/logs'), await hub.read('connections/trading/logs')]).toEqual([
+      before,
+      before,
+    ])
+    await person.page.goto(person.page.url().replace('/logs?', `/${planted}?`))
     await person.type('Connection type', 'http')
     await person.enter('Password', CANARY)
     await person.save(1)
-    expect(await hub.read('connections/trading/planted')).toBe(404)
+    expect(await hub.read(`connections/analytics/${planted}`)).toMatchObject({ password: CANARY })
+    expect(await hub.read(`connections/trading/${planted}`)).toBe(404)
   })
 
   it('shows the other projects if it is damaged, or its folder has a name that cannot be requested', async () => {
     await asTeam('airflow/variables/analytics/.;/x', { value: 'a' })
     await forge([])
-    const first = await as('operator')
-    await first.sees('symbols')
-    await first.sees('Cannot list airflow/variables/analytics in dev')
+    const first = await as('operator', 'entries', 'hosted')
+    for (const id of ['symbols', 'warehouse']) await first.sees(id)
     await store('{')
-    const person = await as('operator')
-    await person.sees('The catalog of analytics in dev is damaged. That project is not shown')
+    const person = await as('operator', 'entries', 'hosted')
+    await person.sees('The catalog of project analytics is damaged, so the project is not shown')
     await person.sees('symbols')
     expect(await person.page.locator('[data-row]').allInnerTexts()).not.toContain('warehouse')
   })

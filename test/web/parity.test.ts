@@ -2,15 +2,17 @@
  * Creates the same entries with `plenum add` and in the web UI, and compares the stored data and the output of
  * commands.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { run } from '../../src/cli/run.ts'
+import type { ApiReply } from '../../src/features/ui/actions.ts'
+import type { ChangeRequest, ChangeResult, EntryChange } from '../../src/features/ui/routes/change.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
-import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+import { CANARY, type Server, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
 
 useTeamsTarget()
 useBrowser()
@@ -28,19 +30,8 @@ async function tokenWith(policy: string): Promise<string> {
   return String(field(await hub.target.request('POST', 'auth/token/create', { body }), 'auth', 'client_token'))
 }
 
-/**
- * Opens the web UI, signed in with `policy`. To the browser, a company's server differs from a local one only in that
- * `hub.json` offers no actions.
- */
-async function open(policy: string, server: 'local' | 'company'): Promise<Visitor> {
-  const person = await visit(`${address}/ui/entries`)
-  if (server === 'company') {
-    const site = { ...((await (await fetch(`${address}/ui/hub.json`)).json()) as object), localOrigins: undefined }
-    await person.page.route('**/ui/hub.json', (route) => route.fulfill({ json: site }))
-    await person.page.reload()
-  }
-  await person.signIn(await tokenWith(policy))
-  return person
+async function open(policy: string, server: Server): Promise<Visitor> {
+  return visit(`${address}/ui/entries`, { token: await tokenWith(policy), server })
 }
 
 async function plenum(line: string, { input = '', token = hub.target.token } = {}) {
@@ -132,7 +123,7 @@ describe('in a local web UI, with `teams: apart`', () => {
     await person.inspects('Paste a connection URI')
     await person.enter('URI or JSON', URI)
     await person.press('Review changes')
-    await person.sees(/Also declares it as external in .*plenum\.yaml/)
+    await person.sees(/Also declares what is new as external in .*plenum\.yaml/)
     expect(declared('connections')).not.toHaveProperty('web_uri')
     await person.save(1)
 
@@ -150,7 +141,7 @@ describe('in a local web UI, with `teams: apart`', () => {
       'web_stripe',
     )
     await person.press('Review 3 entries')
-    await person.inspects('Also declares them as external')
+    await person.inspects('Also declares what is new as external')
     await person.press('Save 3 entries')
     await saved(person)
 
@@ -175,32 +166,40 @@ describe('in a local web UI, with `teams: apart`', () => {
     await add('connection gone', URI)
     const person = await visit(`${address}/ui/dev/connections/gone`, { token: await tokenWith('operator') })
     await person.press('Delete')
-    await person.sees(/Also removes it from .*plenum\.yaml/)
+    await person.sees(/Also edits .*plenum\.yaml/)
     await person.press('Delete version 1')
     await person.sees('Version 1 is deleted')
     expect(declared('connections')).not.toHaveProperty('gone')
     await person.page.goto(`${address}/ui/dev/look-up/connection/gone?project=trading`)
-    await person.inspects('Version 1 was deleted')
-    await person.press('Undelete', 'Undelete version 1')
-    await person.sees('Airflow’s role can read gone')
+    await person.inspects(/deleted/)
+    await person.press('Open the entry', 'Undelete', 'Undelete version 1')
+    await person.sees('Secrets are hidden')
+    await person.press('Look it up', 'Look up')
+    await person.sees('Connection gone was found')
     expect(declared('connections').gone).toEqual({ external: true })
   })
 
-  it('shows the new id of an entry that was renamed during editing', async () => {
+  it('says that an entry was renamed during editing, and does not bring it back', async () => {
     await add('variable before', 'x')
     const person = await visit(`${address}/ui/dev/variables/before`, { token: await tokenWith('operator') })
     await person.enter('value', 'y')
     await person.sees('Save version 2')
     expect(await plenum('rename before after --yes')).toMatchObject({ status: 0 })
     await person.press('Save version 2')
-    await person.sees('This entry was renamed to after')
+    await person.sees('This entry was renamed')
+    expect([await hub.read('variables/trading/before'), await hub.read('variables/trading/after')]).toEqual([
+      404,
+      { value: 'x' },
+    ])
   })
 
   it('rejects and warns about the same input as `add`', async () => {
     const person = await open('edit-analytics', 'local')
     await person.press('New entry')
     await person.enter('Name', 'WAREHOUSE')
-    await person.sees('differs only in case from warehouse')
+    await person.press('Review changes')
+    await person.sees('differs only in case')
+    await person.press('Back', 'Discard', 'Entries', 'New entry')
     await person.type('Name', 'spilled')
     await person.enter('URI or JSON', `postgres://app:12?${CANARY}@db/orders`)
     await person.inspects('does not contain a valid Airflow connection URI')
@@ -216,7 +215,7 @@ describe('in a local web UI, with `teams: apart`', () => {
     await person.page.getByRole('button', { name: /^Review \d/ }).press('Enter')
     await person.inspects('extra.keyfile_dict is not a JSON object')
     for (const text of ['value contains truncated PEM data', 'did you mean postgres?']) await person.sees(text)
-    await person.sees('Also declares it as external')
+    await person.sees('Also declares what is new as external')
     await person.page.getByRole('button', { name: /^Save \d/ }).press('Enter')
     await saved(person)
     expect([await hub.read('connections/analytics/gcp'), await hub.read('variables/analytics/cert')]).toEqual([
@@ -225,39 +224,46 @@ describe('in a local web UI, with `teams: apart`', () => {
     expect(await hub.read('connections/analytics/typo')).toEqual({ conn_type: 'postgress', host: 'db', schema: '' })
   })
 
-  it('edits plenum.yaml only for an entry that the token may write, and deletes no value', async () => {
-    await hub.write('variables/trading/loose', { value: 'a' })
+  it('edits plenum.yaml only for an entry that the token may write', async () => {
     await add('variable kept', 'a')
-    writeFileSync(
-      file(),
-      readFileSync(file(), 'utf8').replace(
-        'symbols: AAPL',
-        'symbols: AAPL\n      wide: { external: true, shared: true }',
-      ),
-    )
-    await hub.write('variables/trading/wide', { value: 'a' })
-    await hub.target.request('DELETE', `${hub.name}/data/airflow/variables/trading/wide`)
+    await add('variable removed', 'a')
+    expect(await plenum('remove removed --yes')).toMatchObject({ status: 0 })
     const before = readFileSync(file(), 'utf8')
-    const ask = async (policy: string, change: string, id: string, project = 'trading') => {
-      const response = await fetch(`${address}/local/dev/declarations`, {
+    const entry = (id: string, project = 'trading') => ({ kind: 'variable', id, project }) as const
+    const save = (id: string, project?: string): EntryChange => ({
+      action: 'save',
+      entry: entry(id, project),
+      version: 0,
+      fields: { value: { text: 'a' } },
+    })
+    const post = async (policy: string, request: ChangeRequest): Promise<ChangeResult> => {
+      const response = await fetch(`${address}/api/dev/change`, {
         method: 'POST',
         headers: { 'X-Vault-Token': await tokenWith(policy), 'Content-Type': 'application/json', Origin: address },
-        body: JSON.stringify({ change, entries: [{ kind: 'variable', id, project }], isDryRun: false }),
+        body: JSON.stringify(request),
       })
-      return response.text()
+      return ((await response.json()) as ApiReply<ChangeResult>).result
     }
-    expect(await ask('read-trading', 'add', 'loose')).toContain('may not write')
-    expect(await ask('edit-analytics', 'add', 'loose')).toContain('may not write')
-    expect(await ask('edit-analytics', 'add', '../trading/loose', 'analytics')).toContain('invalid id')
-    expect(await ask('edit-trading', 'add', 'absent')).toContain('does not exist in Vault')
-    expect(await ask('read-trading', 'remove', 'kept')).toContain('may not write')
-    expect(await ask('edit-trading', 'remove', 'kept')).toContain('still exists in Vault')
-    expect(await ask('edit-trading', 'remove', 'wide')).toContain(
-      'is still declared, because its declaration has other settings',
-    )
-    expect(await ask('edit-trading', 'restore', 'loose')).toContain('"files":[]')
-    expect([readFileSync(file(), 'utf8'), await hub.read('variables/trading/kept')]).toEqual([before, { value: 'a' }])
-    expect(await ask('replace-trading', 'add', 'loose')).toContain('plenum.yaml')
+    /** Confirms the operator's review with another token. */
+    const outcomeOf = async (policy: string, change: EntryChange) => {
+      const digests = (await post('operator', { change })).entries.flatMap(({ digest }) => digest ?? [])
+      return (await post(policy, { change, confirm: { digests, attempt: 'first' } })).entries[0]?.status
+    }
+    const changes: EntryChange[] = [
+      save('loose'),
+      save('../trading/loose', 'analytics'),
+      { action: 'remove', entries: [entry('kept')] },
+      { action: 'restore', entries: [{ ...entry('removed'), version: 1 }] },
+    ]
+    for (const policy of ['read', 'read-trading', 'edit-analytics'])
+      for (const change of changes) expect(await outcomeOf(policy, change), policy).toBe('refused')
+    expect(readFileSync(file(), 'utf8')).toBe(before)
+    expect(await Promise.all(['loose', 'kept', 'removed'].map((id) => hub.read(`variables/trading/${id}`)))).toEqual([
+      404,
+      { value: 'a' },
+      404,
+    ])
+    expect(await outcomeOf('replace-trading', save('loose'))).toBe('saved')
     expect(declared('variables').loose).toEqual({ external: true })
   })
 })
@@ -276,18 +282,17 @@ describe('in a company’s web UI', () => {
     const before = await statuses()
     const text = readFileSync(file(), 'utf8')
 
-    const person = await open('edit-trading', 'company')
+    const person = await open('edit-trading', 'hosted')
     await begin(person, 'Connection', 'orders')
     await person.key('Enter')
-    await person.sees('only allows new names that start with project_trading_')
+    await person.sees('can add ids that start with project_trading_')
     await person.type('URI or JSON', URI)
     await person.enter('Name', web)
     await person.press('Review changes')
-    await person.sees(`plenum declare connection:${web} -e dev`)
+    await person.sees(`plenum declare connection:${web}`)
     await person.save(1)
-    await person.inspects('Not in plenum.yaml as of the last apply')
+    await person.inspects('This entry is not in plenum.yaml yet')
     expect(readFileSync(file(), 'utf8')).toBe(text)
-    expect(person.requests.filter((one) => one.includes('/local/'))).toEqual([])
 
     const token = await tokenWith('read-trading')
     expect((await plenum('list', { token })).text).toContain(web)
@@ -314,19 +319,19 @@ describe('in a company’s web UI', () => {
   it('writes the team’s copy with `teams: moving`', async () => {
     await start('moving')
     await add('variable cli_limit', CANARY)
-    const person = await open('edit', 'company')
+    const person = await open('edit', 'hosted')
     await paste(person, `AIRFLOW_VAR_WEB_LIMIT=${CANARY}`)
     await person.press('Review 1 entry')
-    await person.inspects('get access once the entry is declared')
+    await person.inspects('plenum declare variable:web_limit')
     await person.press('Save version 1')
     await saved(person)
     await expectSameStored('airflow/variables/*_limit', 'airflow/variables/trading/*_limit')
     expect(await hub.plan()).toMatchObject({ changes: [], drifted: [], blocked: [] })
 
-    await begin(person, 'Variable', 'web-limit')
+    await begin(person, 'Variable', 'cli-limit')
     await person.key('Enter')
     await person.enter('value', 'a')
-    await person.sees('web_limit already exists, and differs only in - and _')
+    await person.sees('cli_limit already exists, and differs only in case or in - and _')
   })
 })
 
@@ -348,16 +353,18 @@ describe('environment variables', () => {
   })
 
   it('are found by name in the list, on the entry and in Lookup', async () => {
-    const person = await open('edit-trading', 'company')
+    const person = await open('edit-trading', 'hosted')
     await person.inspects('password of orders')
     await person.type('Name, type, host, person or DAG', 'dbt_pass')
     await person.press('DBT_PASSWORD')
     await person.inspects('DBT_PASSWORD from the field password')
-    await person.sees('After a change, restart Airflow')
+    await person.sees('plenum test -e dev --project trading orders')
+    await person.sees(/After a change, .*DBT_PASSWORD.*restart Airflow/)
     await person.press('Lookup')
-    await person.enter('conn_id', 'DBT_ROLE')
-    await person.inspects('DBT_ROLE is an environment variable without a value in dev')
     expect(person.reads).toEqual([])
+    await person.enter('conn_id', 'DBT_ROLE')
+    await person.inspects("Airflow does not get Vault's value for environment variable DBT_ROLE")
+    await person.sees('It has no value in dev')
   })
 
   it('are pasted into the fields that serve them, in the chosen project only', async () => {
@@ -367,7 +374,7 @@ describe('environment variables', () => {
       `DBT_PASSWORD=${CANARY}2\nDBT_PORT=6543\nEXCHANGE_KEY=k\nKEY_FILE=/k\nBROKER_HOST=h\nBI_TOKEN=t`,
     )
     await person.inspects('password of orders')
-    for (const text of ['a file’s path', 'broker is set in plenum.yaml', 'Project analytics lists'])
+    for (const text of ["a file's path", 'broker is set in plenum.yaml', 'Project analytics lists'])
       await person.sees(text)
     await person.press('Review 2 entries')
     await person.inspects('Running programs keep the old DBT_PASSWORD, DBT_PORT')
@@ -393,17 +400,22 @@ describe('environment variables', () => {
     await hub.write('connections/trading/orders', { conn_type: 'postgres', extra: '{"sslmode":"require"}' })
     await paste(person, 'DBT_ROLE=etl')
     await person.press('Review 1 entry')
-    await person.sees('stored inside a URI or a string of JSON')
+    await person.page.getByRole('button', { name: /^Save version/ }).press('Enter')
+    await saved(person)
+    expect(await hub.read('connections/trading/orders')).toEqual({
+      conn_type: 'postgres',
+      extra: '{"sslmode":"require","role":"etl"}',
+    })
   })
 
   it.each([
-    ['FIRST', 'local', 'Also declares it as external'],
-    ['SECOND', 'local', 'Also declares it as external'],
-    ['THIRD', 'company', 'plenum declare'],
+    ['FIRST', 'local', 'Also declares what is new as external'],
+    ['SECOND', 'local', 'Also declares what is new as external'],
+    ['THIRD', 'hosted', 'plenum declare'],
   ] as const)('lists the new name %s only locally (%s)', async (name, server, text) => {
     const person = await open('edit-trading', server)
     await paste(person, `${name}=${CANARY}\nPATH=/bin`)
-    await person.inspects('This name is reserved')
+    await person.inspects('PATH is reserved')
     await person.press('Review 1 entry')
     await person.inspects(text)
     await person.page.getByRole('button', { name: /^Save/ }).click()

@@ -105,8 +105,10 @@ it('keeps input after invalid data, a sealed Vault, a revoked token and a confli
   const person = await visit(`${address}/ui/dev/connections/api`, { token })
   await person.type('Password', `${CANARY}\nsecond line`)
   await person.enter('Extra as JSON', `["${CANARY}"]`)
-  await person.inspects('Enter a JSON object')
+  await person.inspects('JSON object')
+  await person.press('Back')
   await person.enter('Extra as JSON', '{"a": 1.0}')
+  await person.sees('Save version 2')
   await dev.seal()
   await person.press('Save version 2')
   await person.sees('Vault in dev is sealed')
@@ -116,22 +118,25 @@ it('keeps input after invalid data, a sealed Vault, a revoked token and a confli
   await person.press('Save version 2')
   await person.inspects('Your session in dev has expired')
   await person.signIn(await newToken(dev, 'replace'))
-  await person.sees('You do not have permission to read')
+  await person.sees('You are signed in again')
   expect(await person.page.content()).not.toContain('has expired')
   await person.press('Save version 2')
-  await person.sees('You cannot see what changed')
+  await person.sees('It is not known what changed')
   await person.press('Continue from version 2')
   await person.save(3)
-  expect(JSON.parse(await call(dev, `${DATA}/api`)).data.data).toEqual({
+  await person.sees('You do not have permission to read')
+  const stored = await call(dev, `${DATA}/api`)
+  expect(stored).toContain('{"a":1.0}')
+  expect(JSON.parse(stored).data.data).toEqual({
     conn_type: 'http',
     host: 'theirs',
     password: `${CANARY}\nsecond line`,
-    extra: '{"a": 1.0}',
+    extra: { a: 1 },
   })
 })
 
 it('pastes a .env file, and retries only the failed entries', async () => {
-  const person = await at('?find=pasted')
+  const person = await at('entries?find=pasted')
   await person.press('Paste .env')
   await person.type(
     'Lines',
@@ -141,12 +146,15 @@ it('pastes a .env file, and retries only the failed entries', async () => {
   await person.inspects('plenum.yaml already refers to this variable')
   await person.sees('v100 is set in plenum.yaml')
   await person.press('Review 2 entries')
-  await person.sees('new secret')
-  await person.page.route('**/metadata/airflow/connections/pasted', (route) => route.fulfill({ status: 502 }), {
-    times: 1,
+  await person.sees('new service secret')
+  const policy = 'sys/policies/acl/plenum-shop-edit'
+  const { data } = JSON.parse(await call(dev, policy))
+  await call(dev, policy, {
+    policy: `${data.policy}\npath "secret/data/projects/sales/pasted" { capabilities = ["deny"] }`,
   })
   await person.press('Save 2 entries')
-  await person.sees('The entry was saved. Not updated: the entry’s metadata')
+  await person.inspects('This token may not write secret sales/pasted')
+  await call(dev, policy, { policy: data.policy })
   await person.retry()
   await person.sees('You saved 2 entries')
   expect(JSON.parse(await call(dev, `${DATA}/pasted`)).data).toMatchObject({
@@ -159,7 +167,7 @@ it('pastes a .env file, and retries only the failed entries', async () => {
 it('copies to another environment with exact numbers, compares, and continues if that environment fails', async () => {
   const data = `{"conn_type":"http","extra":{"id":12345678901234567890,"rate":1.0},"password":"${CANARY}"}`
   await call(dev, `${DATA}/rates`, `{"data":${data}}`)
-  const person = await at('?find=rates')
+  const person = await at('entries?find=rates')
   await person.press('Sign in to prod')
   await person.signIn(await newToken(prod))
   const source = () => person.page.locator('[role=cell].source').allTextContents()
@@ -169,7 +177,10 @@ it('copies to another environment with exact numbers, compares, and continues if
   await person.press('dev')
   await expect.poll(source, { timeout: 20_000 }).toEqual(['Vault'])
   await person.choose('Select rates')
-  await person.press('Copy to prod', 'Save version 1')
+  await person.press('Copy to prod')
+  await person.inspects('Cannot be saved')
+  await person.choose('Use the same secrets and hosts in prod')
+  await person.press('Save version 1')
   await person.sees('You saved 1 entry')
   expect(await call(prod, `${DATA}/rates`)).toContain(data)
   await person.press('rates', 'Compare values')
@@ -182,17 +193,13 @@ it('copies to another environment with exact numbers, compares, and continues if
   await person.page.getByText('is sealed').waitFor({ state: 'detached' })
 })
 
-it('requests only the visible rows without an index or detailed listing, and all rows to filter', async () => {
+it('finds an entry that was broken after the last apply, and shows its field name as text', async () => {
   await call(dev, 'secret/data/airflow/variables/v249', { data: { '<img src=x>': CANARY } })
-  const person = await at('dev/look-up')
-  await person.page.route(/\/detailed-metadata\/|\/index\b/, (route) => route.fulfill({ status: 404 }))
-  await person.press('Entries')
-  await person.page.locator('.age').first().waitFor()
-  expect(person.requests.filter((one) => one.includes('/v2'))).toEqual([])
-  await person.press('Issues 0+')
+  const person = await at('entries?show=issues&find=v249')
   await person.sees('the "value" field is missing')
   await person.press('v249')
   await person.sees('<img src=x>')
+  expect([await person.page.locator('main img').count(), person.reads]).toEqual([0, []])
 })
 
 it('does not hide a manual change from apply, or its own changes from an import', async () => {
@@ -217,8 +224,14 @@ it('does not let a link leave the web UI or send the token to another path', asy
   const person = await at('sign-in?to=/v1/sys/health')
   await expect.poll(() => person.page.url().replace(address, '')).toMatch(/^\/ui\/(?:entries|overview)$/)
   const other = await at(`sign-in?to=${encodeURIComponent('/ui/dev/variables/a%2F..%2F..%2Fconnections%2Fmail')}`)
-  await other.sees('A name cannot be')
-  expect(other.requests.filter((one) => one.includes('connections/mail'))).toEqual([])
+  await other.sees('Invalid ID')
+  const paths = other.requests.map((one) => one.split(' ')[1])
+  expect(
+    paths.filter(
+      (one) => !/^\/ui\/|^\/api\/dev\/\w+$|^\/env\/dev\/v1\/(?:auth\/token|sys\/internal\/ui)\//.test(one ?? ''),
+    ),
+  ).toEqual([])
+  expect(await other.page.innerText('main')).not.toContain('smtp')
 })
 
 it('signs in with AppRole, supports shortcuts, and keeps an edit to an entry that was deleted meanwhile', async () => {
@@ -234,6 +247,7 @@ it('signs in with AppRole, supports shortcuts, and keeps an edit to an entry tha
   await person.press('Close')
   expect(await person.page.innerText(':focus')).toBe('Shortcuts')
   for (const key of ['e', ...'level', 'Escape', 'Control+Enter']) await person.key(key)
+  await person.sees('Save version 2')
   await call(dev, 'secret/delete/airflow/variables/gone', { versions: [1] })
   await person.press('Save version 2', 'Back to the entry', 'Undelete', 'Undelete version 1')
   await person.sees('Secrets are hidden')

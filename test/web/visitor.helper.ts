@@ -42,12 +42,24 @@ export async function serve(hub: OpenHub): Promise<ServedUi> {
   return ui
 }
 
-/** Opens `address` in a new browser context. `issuer` is the only other origin that the tab may visit. */
-export async function visit(
-  address: string,
-  { token, issuer }: { token?: string; issuer?: string } = {},
-): Promise<Visitor> {
-  const context = await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })
+export const SERVERS = ['local', 'hosted'] as const
+
+export type Server = (typeof SERVERS)[number]
+
+interface VisitOptions {
+  readonly token?: string
+  /** The only other origin that the tab may visit. */
+  readonly issuer?: string
+  /** With `hosted`, requests look as if a proxy had forwarded them, so they get no checkout. Default `local`. */
+  readonly server?: Server
+}
+
+/** Opens `address` in a new browser context. */
+export async function visit(address: string, { token, issuer, server }: VisitOptions = {}): Promise<Visitor> {
+  const context = await browser.newContext({
+    permissions: ['clipboard-read', 'clipboard-write'],
+    extraHTTPHeaders: server === 'hosted' ? { via: '1.1 proxy' } : {},
+  })
   context.setDefaultTimeout(60_000)
   await context.addInitScript(
     `addEventListener('securitypolicyviolation', (event) => console.error('violates ' + event.violatedDirective))`,
