@@ -79,8 +79,13 @@ export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions
       const start = () => turns.run(key, () => run(admitted))
       if (!isWrite) return start()
       const id = createHash('sha256').update(`${key} ${name} `).update(body).digest('hex')
-      if (!confirmed.has(id)) confirmed.set(id, start())
-      return confirmed.get(id) ?? start()
+      const reply = confirmed.get(id) ?? start()
+      if (!confirmed.has(id)) confirmed.set(id, reply)
+      return reply.catch((error: unknown) => {
+        // After a full queue or an outage, the same request may succeed.
+        confirmed.delete(id)
+        throw error
+      })
     }
     return withSelection({ environment }, async () => {
       try {
