@@ -59,8 +59,8 @@ export interface SurveyOptions {
 }
 
 interface SurveyContext extends Reading {
-  /** Returns the metadata that saves reading some of `count` entries. */
-  readonly knownFor: (count: number) => Promise<SurveyOptions['known']>
+  /** Returns the metadata that saves reading some of the paths. */
+  readonly knownFor: (paths: readonly string[]) => Promise<SurveyOptions['known']>
   readonly skipped: ReadonlySet<string>
   readonly onRead: (entries: number) => void
 }
@@ -86,10 +86,15 @@ export async function surveyEntries(
     onProgress?.(done, Math.max(done, hub.entries.length - skipped.size))
   }
   let recalled: Promise<Recalled> | undefined
-  const knownFor: SurveyContext['knownFor'] = async (count) =>
-    recall === undefined || count === 0 || Math.max(count, hub.entries.length) <= MAX_WITHOUT_RECALL
-      ? known
-      : (await (recalled ??= recall())).known
+  let recalledAt: number | undefined
+  const knownFor: SurveyContext['knownFor'] = async (paths) => {
+    const count = paths.length
+    if (recall === undefined || count === 0 || Math.max(count, hub.entries.length) <= MAX_WITHOUT_RECALL) return known
+    recalled ??= recall()
+    const earlier = await recalled
+    if (paths.some((path) => earlier.known.has(path))) recalledAt = earlier.at
+    return earlier.known
+  }
   const reading = { ...given, knownFor, skipped, onRead }
   const seen: MetadataByPath = new Map()
   const listed: string[] = []
@@ -138,7 +143,6 @@ export async function surveyEntries(
   ]
   const hidden = [...seen.keys()].filter((path) => !shown.has(path))
   const copies = [...shown].flatMap(([path, stored]) => (stored && isCopy(stored.customMetadata) ? path : []))
-  const recalledAt = (await recalled)?.at
   return { entries, hidden, copies, stored: shown, isListed: (folder) => isListed(`${folder}/`), recalledAt }
 }
 
@@ -196,7 +200,7 @@ async function readEach(
   paths: readonly string[],
 ): Promise<MetadataByPath> {
   const wanted = paths.filter((path) => !skipped.has(path))
-  const known = await knownFor(wanted.length)
+  const known = await knownFor(wanted)
   const read = await mapBounded(wanted, client.pace, async (path) => {
     const stored =
       known?.get(path) ?? (await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal)))
