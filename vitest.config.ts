@@ -91,6 +91,8 @@ const ALSO_ON_VAULT = [
   'tokens',
   'ui-hand-over',
   'ui-local',
+  'ui-requests',
+  'ui-routes',
   'userpass',
   'vault-api',
   'wrapping',
