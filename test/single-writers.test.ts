@@ -25,7 +25,6 @@ const DEFINITIONS = [
   'src/vault/kv2-history.ts',
   'src/vault/kv2-mount.ts',
   'src/vault/kv2-no-read.ts',
-  'web/vault/kv.ts',
 ]
 
 /** The write functions that each file may use, and why. */

@@ -65,7 +65,7 @@ it('starts no probe with --no-airflow, for a visitor of the web UI, or if its lo
   rmSync(started)
   for (const words of [['verify'], ['why', 'day']]) expect((await plenum(...words, '--no-airflow')).status).toBe(0)
   const consent = { obtain: async () => true, isWithheld: () => false }
-  const visited = { ...hub.open(), consent, onlyToken: sensitive(hub.target.token) }
+  const visited = { ...hub.open(), consent, visitor: { token: sensitive(hub.target.token), checkout: 'edit' } }
   await explainLookUp(visited, 'day', { observer: silent, signal: AbortSignal.timeout(60_000) })
   const body = { secret_id: readFileSync(hub.file('airflow', 'secret_id'), 'utf8') }
   await hub.target.request('POST', `auth/approle/role/plenum-${hub.name}-airflow/secret-id/destroy`, { body })

@@ -1,7 +1,6 @@
 /**
- * Contract tests for core/store, using both the client's and the web UI's `KvMount`, with the built-in policies for an
- * operator and for a user. They run against the embedded server, or any Vault or OpenBao, behind a proxy that can drop
- * responses.
+ * Contract tests for core/store, with the built-in policies for an operator and for a user. They run against the
+ * embedded server, or any Vault or OpenBao, behind a proxy that can drop responses.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { parseExactJson, sensitive } from '../../src/base/sensitive/index.ts'
@@ -34,25 +33,6 @@ projects: { shop: {} }`)
   await target.client.request('POST', `sys/mounts/${HUB}`, { body: { type: 'kv', options: { version: '2' } } })
   await target.client.request('POST', `${HUB}/config`, { body: { cas_required: true } })
 
-  // The web UI fetches the hub's details from its own server and sends every request there, so stub `fetch` to act as
-  // that server.
-  const { fetch } = globalThis
-  const site = { hub: HUB, mount: HUB, environment: 'dev', environments: [], layout: {} }
-  vi.stubGlobal('fetch', async (url, init) =>
-    url === '/ui/hub.json'
-      ? Response.json(site)
-      : fetch(new URL(String(url).replace(/^\/env\/\w+/, ''), proxy.address), init),
-  )
-  vi.stubGlobal(
-    'BroadcastChannel',
-    class {
-      postMessage() {}
-    },
-  )
-  vi.stubGlobal('addEventListener', () => undefined)
-  const web = await import('../../web/vault/kv.ts')
-  const { sessions } = await import('../../web/vault/session.ts')
-
   for (const role of ['operator', 'edit', 'replace']) {
     const name = `plenum-${HUB}-${role}`
     await writePolicy(target.client, name, policies.get(name))
@@ -60,19 +40,16 @@ projects: { shop: {} }`)
     const token = field(created, 'auth', 'client_token')
     const client = new VaultClient({ address: proxy.address, tokens: staticToken(sensitive(token)), maxRetries: 0 })
     clients.push(client)
-    sessions.set(role, { token })
-    mounts[`client ${role}`] = kvMount(client, HUB, {
+    mounts[role] = kvMount(client, HUB, {
       patchesMarks: role !== 'operator',
       author: async () => ({ via: 'set' }),
     })
-    mounts[`web ${role}`] = web.kvMount(role)
   }
 })
 beforeEach(() => {
   onDone = undefined
 })
 afterAll(async () => {
-  vi.unstubAllGlobals()
   await Promise.all(clients.map((client) => client.close()))
   await proxy.close()
   await target.close()
@@ -128,7 +105,7 @@ async function interruptEach(kv, kind, scenario) {
   }
 }
 
-describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%s', (who) => {
+describe.each(['operator', 'edit'])('%s', (who) => {
   let kv
   beforeAll(() => {
     kv = mounts[who]
@@ -191,7 +168,7 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
     const { loss } = await store.writeHistory(kv, await kv.readState(path), history)
     const lost = `not copied to ${path}: 3 older versions, max_versions, cas_required, delete_version_after`
     expect([await lettersAt(path), (await root.readState(path)).settings, loss]).toEqual(
-      who.endsWith('operator') ? ['adefghijklmno', SETTINGS, undefined] : ['fghijklmno', {}, lost],
+      who === 'operator' ? ['adefghijklmno', SETTINGS, undefined] : ['fghijklmno', {}, lost],
     )
   })
 
@@ -315,9 +292,9 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
   })
 })
 
-describe.each(['client replace', 'web replace'])('%s, who may not read values,', (who) => {
+describe('replace, who may not read values,', () => {
   const update = (original, path, change) =>
-    store.copyUpdate(mounts[who], { hub: HUB, path: original.path }, path, change)
+    store.copyUpdate(mounts.replace, { hub: HUB, path: original.path }, path, change)
   const patch = { kind: 'patch', data: data('b') }
 
   it('repeats each change on a copy', async () => {
@@ -353,7 +330,7 @@ describe.each(['client replace', 'web replace'])('%s, who may not read values,',
   it('retries only the metadata write after that write fails', async () => {
     const original = await seed('a')
     const { path } = await copyOf(original, 'a')
-    const kv = mounts[who]
+    const kv = mounts.replace
     const patchMarks = vi.fn(kv.patchMarks).mockRejectedValueOnce(new Error('cut off'))
     const step = store.copyUpdate({ ...kv, patchMarks }, { hub: HUB, path: original.path }, path, patch)
     await expect(step()).rejects.toThrow('cut off')
@@ -369,7 +346,7 @@ describe.each(['client replace', 'web replace'])('%s, who may not read values,',
     onDone = ({ method }) => {
       if (method === 'POST') throw new Error('lost')
     }
-    expect(await failureOf(mounts[who], store.writeVersion(mounts[who], seen, put('b')))).toBe('lost')
+    expect(await failureOf(mounts.replace, store.writeVersion(mounts.replace, seen, put('b')))).toBe('lost')
     expect(await lettersAt(seen.path)).toBe('ab')
   })
 })
@@ -377,7 +354,7 @@ describe.each(['client replace', 'web replace'])('%s, who may not read values,',
 it.each(['response', 'outage'])(
   'a move interrupted by a lost %s always leaves an original, and can be resumed',
   async (kind) => {
-    const kv = mounts['client operator']
+    const kv = mounts.operator
     const runs = await interruptEach(kv, kind, async () => {
       // The first and last values are equal, so a partly copied history looks complete.
       const source = await seed('aba', { marks: { 'plenum-version': '3' }, settings: SETTINGS })

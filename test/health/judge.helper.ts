@@ -3,8 +3,7 @@
  * Each deployment serves the connection `stock`, and is healthy if Airflow gets the password that was stored last.
  */
 import { expect } from 'vitest'
-import { ACTIONS } from '../../src/features/ui/actions.ts'
-import type { StatusSection } from '../../src/hub/formats/status-format.ts'
+import { STATUS } from '../../src/features/ui/routes/checks.ts'
 import { openHub, silent } from '../../src/api/index.ts'
 import { type RunOptions, runPlenum } from '../support/plenum.helper.ts'
 
@@ -70,9 +69,8 @@ export async function expectViews(deployment: Deployment, { verdict, cause, isVi
 }
 
 async function askWebUi({ cwd, env, environment = 'dev' }: Deployment): Promise<Verdict> {
-  const hub = openHub({ hub: cwd, environment, processEnv: env }, silent, 'unchecked')
-  const read = ACTIONS.get('status')({ readsValues: false })
-  const sections = (await read(hub, new AbortController().signal)) as StatusSection[]
+  const open = openHub({ hub: cwd, environment, processEnv: env }, silent, 'unchecked')
+  const { sections } = await STATUS.prepare({ readsValues: false })({ open, signal: new AbortController().signal })
   if (sections.some(({ state }) => state === 'problem')) return 'problem'
   return sections.find(({ name }) => name === 'airflow').state === 'not-checked' ? 'not-checked' : 'ok'
 }

@@ -1,9 +1,10 @@
-/** The sections of `plenum status` that an apply publishes for the web UI. */
+/** The sections of `plenum status` that an apply publishes for teammates. */
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { parseStatus, statusPath, statusText } from '../../../src/hub/formats/status-format.ts'
 import type { Observer } from '../../../src/api/index.ts'
+import { readStatus } from '../../../src/features/monitor/index.ts'
 import { startBetween } from '../../support/between.helper.ts'
-import { tokenOf } from '../../support/people.helper.ts'
+import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
@@ -62,6 +63,39 @@ path "sys/*" { capabilities = ["read", "list"] }`
   const [credentials, rotations] = (await stored()).sections
   expect(credentials).toEqual(before.sections[0])
   expect(rotations?.at).toBeGreaterThan(before.sections[1]?.at ?? Infinity)
+})
+
+it("adds a published problem to a teammate's status, and takes no published pass for a check", async () => {
+  const original = statusText((await stored()).sections)
+  const publish = (json: string) => hub.target.request('POST', path, { body: { data: { json } } })
+  onTestFinished(async () => void (await publish(original)))
+  const overdue = { state: 'problem', message: 'the rotation of key is overdue', hint: 'rotate it' } as const
+  const publishFrom = (ageMs: number) =>
+    publish(
+      statusText([
+        { name: 'credentials', state: 'ok', summary: null, findings: [], at: Date.now() - ageMs },
+        { name: 'rotations', state: 'problem', summary: null, findings: [overdue], at: Date.now() - ageMs },
+      ]),
+    )
+  const statusAs = async (role: string) => {
+    const token = await tokenOf(hub, `plenum-${hub.name}-${role}`)
+    const { sections } = await hub.withToken(token, () => readStatus(hub.open(), agreeing()))
+    return Object.fromEntries(sections.map((one) => [one.name, one]))
+  }
+  const withOverdue = (state: string) =>
+    expect.arrayContaining([expect.objectContaining({ state, message: expect.stringContaining(overdue.message) })])
+
+  await publishFrom(3_600_000)
+  expect(await statusAs('edit')).toMatchObject({
+    credentials: { state: 'not-checked' },
+    rotations: { state: 'problem', findings: withOverdue('problem') },
+  })
+  // The operator checks for themselves, and the record may name any project's entries.
+  for (const role of ['operator', 'edit-analytics'])
+    expect(JSON.stringify(await statusAs(role)), role).not.toContain(overdue.message)
+
+  await publishFrom(2 * 86_400_000)
+  expect((await statusAs('edit')).rotations).toMatchObject({ state: 'not-checked', findings: withOverdue('note') })
 })
 
 it('does not fail the apply if the status cannot be published', async () => {

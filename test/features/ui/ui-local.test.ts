@@ -1,5 +1,5 @@
 /**
- * Tests the actions of a local `plenum ui`. The connections point to an HTTP server that this file starts on 127.0.0.1.
+ * Tests the checks of a local `plenum ui`. The connections point to an HTTP server that this file starts on 127.0.0.1.
  */
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -67,7 +67,7 @@ afterAll(async () => {
 type Asking = RequestOptions & { readonly body?: string; readonly token?: string }
 
 function send(path: string, { body = JSON.stringify({ path }), token = reader, headers, ...options }: Asking = {}) {
-  const target = { host: '127.0.0.1', port: served.port, path: '/local/dev/test', method: 'POST' }
+  const target = { host: '127.0.0.1', port: served.port, path: '/api/dev/test', method: 'POST' }
   return request({ ...target, headers: { 'x-vault-token': token, ...headers }, ...options }).end(body)
 }
 
@@ -75,7 +75,8 @@ async function ask(path: string, options?: Asking) {
   const [response] = (await once(send(path, options), 'response')) as [IncomingMessage]
   const body = await text(response)
   expect(body).not.toContain(PASSWORD)
-  return { code: response.statusCode, ...JSON.parse(body) }
+  const parsed = JSON.parse(body)
+  return { code: response.statusCode, ...(parsed.result ?? parsed) }
 }
 
 it("tests the requested team's entry, even if another team uses the same ID", async () => {
@@ -86,7 +87,7 @@ it("tests the requested team's entry, even if another team uses the same ID", as
   const command = { ...agreeing(), ids: ['broker'], project: 'analytics', python: false, timeoutMs: 10_000 } as const
   expect((await testConnections(hub.open(), command)).results).toMatchObject([failed])
   for (const path of ['airflow/variables/analytics/day', 'airflow/connections/trading/../analytics/broker', 'other/x'])
-    expect(await ask(path)).toMatchObject({ code: 422, errors: [expect.stringContaining('no connection found at')] })
+    expect(await ask(path)).toMatchObject({ code: 404, errors: [expect.stringContaining('no connection found at')] })
 })
 
 it("runs with the request's token, and never with the token of the process", async () => {
@@ -95,8 +96,8 @@ it("runs with the request's token, and never with the token of the process", asy
     status: 'untested',
     message: expect.stringContaining('do not have permission to read'),
   })
-  expect(await as('edit-analytics')).toMatchObject({ code: 422 })
-  for (const token of ['', 'expired']) expect(await ask(BROKER, { token })).toMatchObject({ code: 403 })
+  expect(await as('edit-analytics')).toMatchObject({ code: 404 })
+  for (const token of ['', 'expired']) expect(await ask(BROKER, { token })).toMatchObject({ code: 401 })
   expect(received).toEqual([])
 })
 
@@ -119,8 +120,8 @@ it('reads no values for the status unless requested, and checks only what the to
   onTestFinished(async () => void (await hub.target.request('DELETE', `sys/audit/${hub.name}`)))
   const reads = () => readFileSync(log, 'utf8').match(/"path":"[^"]+\/data\/(?!plenum\/)[^"]+"/g) ?? []
   const status = async (token: string, readsValues: boolean) => {
-    const options = { path: '/local/dev/status', token, body: JSON.stringify({ readsValues }) }
-    const sections: StatusSection[] = Object.values(await ask('', options))
+    const options = { path: '/api/dev/status', token, body: JSON.stringify({ readsValues }) }
+    const { sections }: { sections: StatusSection[] } = await ask('', options)
     return Object.fromEntries(sections.map(({ name, state }) => [name, state]))
   }
   const operator = await tokenOf(hub, `plenum-${hub.name}-operator`)
@@ -138,23 +139,23 @@ it('does not run the command that leads to Airflow, even with consent', async ()
   writeFileSync(file, setValue(readFileSync(file, 'utf8'), keys, { command: ['sh', '-c', ': >started'] }))
   const open = { ...hub.open(), consent: { obtain: async () => true, isWithheld: () => false } }
   const options = { port: (await another({}, open)).port, token: await tokenOf(hub, `plenum-${hub.name}-operator`) }
-  expect(await ask('', { ...options, path: '/local/dev/status', body: '{"readsValues":true}' })).toMatchObject({
+  expect(await ask('', { ...options, path: '/api/dev/status', body: '{"readsValues":true}' })).toMatchObject({
     code: 200,
   })
   expect(await ask(BROKER, options)).toMatchObject({ status: 'ok' })
   expect(existsSync(started)).toBe(false)
 })
 
-it("returns the declarations in plenum.yaml only for the token's projects", async () => {
+it("lists the entries only of the token's projects", async () => {
   const token = await tokenOf(hub, `plenum-${hub.name}-read-analytics`)
-  const answer = JSON.stringify(await ask('', { path: '/local/dev/declared', token, body: '{}' }))
-  expect([answer.includes('"id":"day"'), answer.includes('broker')]).toEqual([true, false])
+  const answer = JSON.stringify(await ask('', { path: '/api/dev/list', token, body: '{}' }))
+  expect([answer.includes('"id":"day"'), answer.includes('trading')]).toEqual([true, false])
 })
 
 it('reports no drift for an entry that was never applied, and suggests no overwrite without values', async () => {
   const token = await tokenOf(hub, `plenum-${hub.name}-operator`)
   const drift = async () =>
-    JSON.stringify(await ask('', { path: '/local/dev/status', token, body: '{"readsValues":false}' }))
+    JSON.stringify(await ask('', { path: '/api/dev/status', token, body: '{"readsValues":false}' }))
   onTestFinished(async () => void (await hub.apply()))
   await hub.write('variables/analytics/day', { value: 'monday' })
   expect(await drift()).toMatch(/^(?!.*--overwrite).*1 changed in Vault: day/)
@@ -171,29 +172,28 @@ it.each<[number, Asking]>([
   [403, { headers: { 'sec-fetch-site': 'same-site' } }],
   [403, { headers: { 'sec-fetch-site': 'cross-site' } }],
   [404, { headers: { 'x-forwarded-for': '192.0.2.1' } }],
-  [404, { path: '/local/other/test' }],
-  [404, { path: '/local/dev/constructor' }],
+  [404, { path: '/api/other/test' }],
+  [404, { path: '/api/dev/constructor' }],
   [405, { method: 'PUT' }],
   [400, { body: '{' }],
   [400, { body: JSON.stringify({ path: BROKER, python: 'python3' }) }],
-  [413, { body: ' '.repeat(300_000) }],
+  [413, { body: ' '.repeat(4 * 1024 * 1024 + 1) }],
 ])('responds with %i to bad request %#', async (code, options) => {
   expect([await ask(BROKER, options), received]).toMatchObject([{ code }, []])
 })
 
-it('offers no actions when shared with other users', async () => {
+it('tests no connection when shared with other users', async () => {
   const company = await another({ url: 'https://plenum.example.com' })
   const there = { port: company.port, headers: { host: 'plenum.example.com' } }
   expect([await ask(BROKER, there), received]).toMatchObject([{ code: 404 }, []])
   const site = await ask('', { ...there, method: 'GET', path: '/ui/hub.json', body: '' })
-  expect([site.hub, site.localOrigins]).toEqual([hub.name, undefined])
+  expect([site.hub, site.isLocal]).toEqual([hub.name, undefined])
 })
 
-it('runs up to eight actions at once, and cancels one when its client disconnects or it times out', async () => {
+it('cancels a test when its client disconnects or it times out', async () => {
   const silentPath = 'airflow/connections/trading/silent'
-  const waiting = Array.from({ length: 8 }, () => send(silentPath).on('error', () => {}))
-  await expect.poll(() => received.length).toBe(8)
-  expect(await ask(BROKER)).toMatchObject({ code: 429 })
+  const waiting = Array.from({ length: 2 }, () => send(silentPath).on('error', () => {}))
+  await expect.poll(() => received.length).toBe(2)
   for (const one of waiting) one.destroy()
   // The sockets must close well before the connection test's own 10 s timeout.
   await expect.poll(() => received.every(({ socket }) => socket.destroyed), { timeout: 5000 }).toBe(true)
@@ -209,7 +209,10 @@ it('reloads plenum.yaml, but does not send the token to a Vault address that was
   expect(await ask(BROKER)).toMatchObject({ status: 'ok', differs: ['login'] })
   received.splice(0)
   writeFileSync(file, before.replace(hub.target.address, `http://127.0.0.1:${port}`))
-  expect([await ask(BROKER), received]).toMatchObject([{ code: 422, errors: [expect.stringContaining('restart')] }, []])
+  expect([await ask(BROKER), received]).toMatchObject([
+    { code: 422, errors: [expect.stringContaining('has changed'), expect.stringContaining('restart')] },
+    [],
+  ])
 })
 
 it('needs a token even for a stopped embedded server; VAULT_ADDR affects only the chosen environment', async () => {
@@ -228,5 +231,5 @@ it('needs a token even for a stopped embedded server; VAULT_ADDR affects only th
   await started.close()
   const processEnv = { ...process.env, VAULT_ADDR: hub.target.address }
   const ui = await another({}, openHub({ hub: own.folder, environment: 'dev', processEnv }, silent))
-  expect([await ask(BROKER, { port: ui.port, path: '/local/local/test' }), received]).toMatchObject([{ code: 403 }, []])
+  expect([await ask(BROKER, { port: ui.port, path: '/api/local/test' }), received]).toMatchObject([{ code: 401 }, []])
 })

@@ -11,7 +11,6 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { writeRecord } from '../../../src/features/ui/records.ts'
 import { serveUi } from '../../../src/features/ui/serve.ts'
-import { indexPath } from '../../../src/hub/formats/entry-index.ts'
 import { bringUpHere, openHub, silent } from '../../../src/api/index.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { runPlenum, startPlenum } from '../../support/plenum.helper.ts'
@@ -51,16 +50,20 @@ async function start(args: string[] = [], cwd = hub, variables = {}) {
   return { ...started, ...opened, port: new URL(opened.url).port }
 }
 
-/** Signs in with the link as the web UI does, and returns a function that reads from one environment. */
+/** Signs in with the link as the web UI does, and returns a function that sends a request in one environment. */
 async function signIn(link: string, environment: string, name = `wrap.${environment}`) {
   const { origin, hash } = new URL(link)
-  const call = (path: string, token: string, method = 'GET') =>
-    fetch(`${origin}/env/${environment}/v1/${path}`, { method, headers: { 'X-Vault-Token': token } })
-  const unwrapped = await call('sys/wrapping/unwrap', new URLSearchParams(hash.slice(1)).get(name) ?? '', 'POST')
-  const { token } = JSON.parse(await unwrapped.text()).data
-  return async (path: string) => (await call(path, token)).text()
+  const call = async (path: string, token: string, body?: object) => {
+    const sent = body && { method: 'POST', body: JSON.stringify(body) }
+    const base = path.includes('/') ? `env/${environment}/v1` : `api/${environment}`
+    return (await fetch(`${origin}/${base}/${path}`, { headers: { 'X-Vault-Token': token }, ...sent })).text()
+  }
+  const unwrapped = await call('sys/wrapping/unwrap', new URLSearchParams(hash.slice(1)).get(name) ?? '', {})
+  const { token } = JSON.parse(unwrapped).data
+  return (path: string, body?: object) => call(path, token, body)
 }
-const REGION = 'secret/data/airflow/variables/region'
+const ENTRY = { kind: 'variable', id: 'region' }
+const REGION = ['reveal', { entry: ENTRY, what: { field: 'value' } }] as const
 
 async function occupy(port: number) {
   const seen: string[] = []
@@ -90,17 +93,15 @@ it('serves stopped environments without applying, refreshes DAG usage, and lets 
   expect(ui.environments).toEqual(['dev', 'staging'])
   const [dev, staging] = [await signIn(ui.link, 'dev', 'wrap'), await signIn(ui.link, 'staging')]
   for (const read of [dev, staging]) {
-    await expect
-      .poll(() => read(`secret/data/${indexPath('shop', 'sales')}`), { timeout: 100_000 })
-      .toContain('report.py')
-    expect(await read(REGION)).toContain('north')
+    await expect.poll(() => read('entry', ENTRY), { timeout: 100_000 }).toContain('report.py')
+    expect(await read(...REGION)).toContain('north')
   }
 
   // Simulate a browser tab that keeps reading while the commands below run.
   const reading = new AbortController()
   const answers = (async () => {
     const all: string[] = []
-    while (!reading.signal.aborted) all.push(await dev(REGION))
+    while (!reading.signal.aborted) all.push(await dev(...REGION))
     return all
   })()
   expect(await plenum('down')).toMatchObject({ status: 0, stderr: 'not running\n' })
@@ -108,11 +109,11 @@ it('serves stopped environments without applying, refreshes DAG usage, and lets 
   expect(await plenum('up', '--detach')).toMatchObject({ status: 0 })
   reading.abort()
   expect((await answers).filter((one) => !/north|south/.test(one))).toEqual([])
-  expect(await dev(REGION)).toContain('south')
+  expect(await dev(...REGION)).toContain('south')
   expect(await plenum('down')).toMatchObject({ status: 0, stderr: expect.stringContaining('stopped') })
-  expect(await dev(REGION)).toContain('south')
+  expect(await dev(...REGION)).toContain('south')
   expect(await plenum('run', '-e', 'staging', '--', 'true')).toMatchObject({ status: 0 })
-  expect(await staging(REGION)).toContain('south')
+  expect(await staging(...REGION)).toContain('south')
   expect([ui.child.exitCode, ui.stderr().includes('warning')]).toEqual([null, false])
 })
 
@@ -123,7 +124,7 @@ it('reuses the running instance, signed in to the -e environment, unless the opt
   expect([second.status, second.stderr]).toEqual([0, expect.stringContaining(`already running at ${first.url}`)])
   expect(opened).toMatchObject({ url: first.url, alreadyRunning: true, environments: ['staging', 'dev'] })
   expect(opened.link).toContain('/ui/sign-in?env=staging#wrap=')
-  expect(await (await signIn(opened.link, 'staging', 'wrap'))(REGION)).toContain('"value"')
+  expect(await (await signIn(opened.link, 'staging', 'wrap'))(...REGION)).toMatch(/north|south/)
   const quiet = await plenum('ui', '--no-open', '--port', first.port)
   const file = new URL(/file:\S+/.exec(quiet.stderr)?.[0] ?? '')
   expect([quiet.status, quiet.stdout, quiet.stderr.includes('wrap')]).toEqual([0, '', false])
@@ -180,7 +181,7 @@ it('picks another port if another hub uses the default, and sets up a new hub th
   const other = await start([], declare(join(work, 'other'), `store: other-1a2b3c4d\n${projects('region: west')}`))
   expect([other.alreadyRunning, other.port === first.port]).toEqual([false, false])
   expect(other.stderr()).toContain('The default port is in use')
-  expect(await (await signIn(other.link, 'dev', 'wrap'))(REGION)).toContain('west')
+  expect(await (await signIn(other.link, 'dev', 'wrap'))(...REGION)).toContain('west')
 })
 
 it("signs in to a stopped store after the operator's credentials are lost", async () => {

@@ -22,6 +22,8 @@ const tls = certify(work, 'tls')
 const seen: (Pick<IncomingMessage, 'method' | 'url' | 'headers'> & { vault: string; body: string })[] = []
 const servers: Server[] = []
 const pages: ServedUi[] = []
+const SELF = '/v1/auth/token/lookup-self'
+const MOUNTS = '/v1/sys/internal/ui/mounts'
 let undeclared: string
 let served: ServedUi
 
@@ -31,9 +33,9 @@ async function standIn(vault: string, server: Server = createServer(), scheme = 
     void text(asked).then((body) => {
       seen.push({ vault, method, url, headers, body })
       if (vault === 'broken') return response.destroy()
-      if (url === '/v1/silent') return response
-      if (url === '/v1/huge') return response.writeHead(200, { 'Content-Length': 2 ** 26 }).write('{')
-      if (url === '/v1/moved') return response.writeHead(307, { Location: `${undeclared}/v1/x` }).end()
+      if (url === '/v1/auth/silent/login') return response
+      if (url === '/v1/auth/huge/login') return response.writeHead(200, { 'Content-Length': 2 ** 26 }).write('{')
+      if (url === '/v1/auth/moved/login') return response.writeHead(307, { Location: `${undeclared}/v1/x` }).end()
       const unwanted = { 'Content-Type': 'text/html', 'Set-Cookie': 'a=b', 'Access-Control-Allow-Origin': '*' }
       return response.writeHead(200, unwanted).end(vault)
     })
@@ -107,20 +109,18 @@ it('serves the static files, hub.json, and the app at each of its routes', async
   expect((await ask('/v1/auth/oidc/oidc/callback', posted)).status).toBe(403)
   expect(JSON.parse((await ask('/ui/hub.json')).body)).toEqual({
     hub: 'demo',
-    mount: 'secret',
     environment: 'dev',
-    environments: expect.arrayContaining([expect.objectContaining({ name: 'local', address: 'embedded' })]),
-    userpass: 'plenum-demo',
-    oidcRole: 'plenum-demo',
+    environments: expect.arrayContaining([
+      expect.objectContaining({ name: 'local', address: 'embedded', userpass: 'plenum-demo', oidcRole: 'plenum-demo' }),
+    ]),
     signedOut: [],
-    localOrigins: [served.address, `http://localhost:${served.port}`],
-    layout: { vault: expect.objectContaining({ projects: 'projects' }), teams: 'together', renamed: [] },
+    isLocal: true,
   })
 })
 
 it('adds the security headers that the docs list for other web servers to every response', async () => {
   const manual = readFileSync(join(import.meta.dirname, '../../../docs/reference/access.md'), 'utf8')
-  const answers = await Promise.all(['/', '/ui/', '/v1/x', '/other'].map((path) => ask(path)))
+  const answers = await Promise.all(['/', '/ui/', SELF, '/api/dev/list', '/other'].map((path) => ask(path)))
   for (const [name, value] of Object.entries(SECURITY_HEADERS)) {
     expect(manual).toContain(`add_header ${name} "${value}" always;`)
     for (const { headers } of answers) expect(headers[name.toLowerCase()]).toBe(value)
@@ -128,9 +128,9 @@ it('adds the security headers that the docs list for other web servers to every 
 })
 
 it("proxies a request unchanged, with the environment's certificates and namespace", async () => {
-  const kept = { 'x-vault-token': 'own', 'x-vault-wrap-ttl': '60s', 'content-type': 'application/merge-patch+json' }
-  const sent = { method: 'PATCH', body: '{"n": 1.0, "é": 9007199254740993}' }
-  const url = '/v1/secret/data/a%20b/login?version=2'
+  const kept = { 'x-vault-token': 'own', 'content-type': 'application/json' }
+  const sent = { method: 'POST', body: '{"n": 1.0, "é": 9007199254740993}' }
+  const url = '/v1/auth/people/users/ana/password?a=b%20c'
   const { headers } = await ask(`/env/prod${url}`, {
     ...sent,
     headers: { ...kept, 'x-vault-namespace': 'other', origin: served.address },
@@ -144,18 +144,45 @@ it("proxies a request unchanged, with the environment's certificates and namespa
 })
 
 it('adds no token, and drops cookies and other credentials', async () => {
-  await ask('/v1/x', { headers: { cookie: 'a=b', authorization: 'Bearer x', 'x-forwarded-for': '127.0.0.2' } })
+  await ask(SELF, { headers: { cookie: 'a=b', authorization: 'Bearer x', 'x-forwarded-for': '127.0.0.2' } })
   expect(Object.keys(seen[0]?.headers ?? {}).sort()).toEqual(['connection', 'host', 'x-vault-request'])
+})
+
+it.each([MOUNTS, '/v1/auth/people/login/ana', '/v1/auth/oidc/oidc/auth_url', '/v1/auth/approle/role/login/secret-id'])(
+  "drops the user's token from %s, which is or looks like a sign-in",
+  async (path) => {
+    await ask(path, { headers: { 'x-vault-token': 'own' } })
+    expect(seen.map(({ url, headers }) => [url, headers['x-vault-token']])).toEqual([[path, undefined]])
+  },
+)
+
+it.each([
+  'secret/data/airflow/variables/a',
+  'secret/data/auth/people/login',
+  'sys/health',
+  'sys/policies/acl/default',
+  'sys/internal/ui/mounts/secret',
+  'auth/token/create',
+  'auth/token/lookup-self/more',
+  'auth/people/users/ana',
+  'auth/people/users/ana/policies',
+  'auth/approle/role/airflow/secret-id',
+])('does not forward %s', async (path) => {
+  for (const prefix of ['', '/env/dev'])
+    for (const method of ['GET', 'POST', 'PUT'])
+      expect((await ask(`${prefix}/v1/${path}`, { method, headers: { 'x-vault-token': 'own' } })).status).toBe(404)
+  expect(seen).toEqual([])
 })
 
 it.each<[number, string, Parameters<typeof ask>[1]?]>([
   [403, '/ui/hub.json', { headers: { host: 'other.example.com' } }],
-  [403, '/v1/x', { headers: { host: 'other.example.com' } }],
-  [403, '/v1/x', { method: 'POST', headers: { origin: 'https://other.example.com' } }],
-  [403, '/v1/x', { method: 'POST', headers: { origin: 'null' } }],
-  [403, '/v1/x', { headers: { 'sec-fetch-site': 'same-site' } }],
+  [403, SELF, { headers: { host: 'other.example.com' } }],
+  [403, SELF, { method: 'POST', headers: { origin: 'https://other.example.com' } }],
+  [403, SELF, { method: 'POST', headers: { origin: 'null' } }],
+  [403, SELF, { headers: { 'sec-fetch-site': 'same-site' } }],
   [403, '/env/prod/v1/auth/cert/login', { method: 'POST' }],
-  [403, '/env/prod/v1/child/auth/machines%2Flogi%6e/?a', { method: 'PUT' }],
+  [404, '/env/prod/v1/child/auth/machines%2Flogi%6e/?a', { method: 'PUT' }],
+  [403, '/env/prod/v1/auth/machines/login/logi%6e?a', { method: 'PUT' }],
   [400, '/env/prod/v1/auth/cert/login#'],
   [400, '/v1/../metrics'],
   [400, '/v1/%2e%2E%2fmetrics'],
@@ -165,24 +192,25 @@ it.each<[number, string, Parameters<typeof ask>[1]?]>([
   [400, '/v1/a%0d%0ab'],
   [400, '/ui/../tls.key'],
   [400, '/ui/..%2ftls.key'],
-  [400, '/v1/x', { method: 'POST', body: Buffer.of(0xff) }],
-  [404, '/env/constructor/v1/x'],
+  [400, SELF, { method: 'POST', body: Buffer.of(0xff) }],
+  [404, `/env/constructor${SELF}`],
   [404, '/env/prod/metrics'],
-  [405, '/v1/x', { method: 'OPTIONS' }],
+  [405, SELF, { method: 'OPTIONS' }],
+  [405, SELF, { method: 'DELETE' }],
   [405, '/ui/', { method: 'POST' }],
-  [413, '/v1/x', { method: 'POST', body: Buffer.alloc(4 * 1024 * 1024 + 1) }],
-  [502, '/env/untrusted/v1/x'],
+  [413, SELF, { method: 'POST', body: Buffer.alloc(256 * 1024 + 1) }],
+  [502, `/env/untrusted${SELF}`],
 ])('responds with %i to %s without contacting Vault (%#)', async (status, path, options) => {
   const answer = await ask(path, options)
   expect([answer.status, JSON.parse(answer.body), seen]).toEqual([status, { errors: [expect.any(String)] }, []])
 })
 
-it('does not report a response that is too large as an outage', async () => {
-  expect((await ask('/v1/huge')).status).toBe(413)
+it('does not pass on a response that is too large', async () => {
+  expect(await ask('/v1/auth/huge/login')).toMatchObject({ status: 502, body: expect.stringContaining('larger than') })
 })
 
 it('connects only to the addresses in plenum.yaml', async () => {
-  expect([(await ask('/v1/moved')).status, (await ask(`${undeclared}/v1/x`)).status]).toEqual([502, 400])
+  expect([(await ask('/v1/auth/moved/login')).status, (await ask(undeclared + SELF)).status]).toEqual([502, 400])
   expect(seen.map(({ vault }) => vault)).toEqual(['dev'])
 })
 
@@ -190,29 +218,29 @@ it('applies VAULT_ADDR only to the selected environment', async () => {
   vi.stubEnv('VAULT_ADDR', undeclared)
   onTestFinished(() => void vi.stubEnv('VAULT_ADDR', undefined))
   const { port } = await serve()
-  for (const prefix of ['', '/env/dev', '/env/prod', '/env/local']) await ask(`${prefix}/v1/x`, { port })
+  for (const prefix of ['', '/env/dev', '/env/prod', '/env/local']) await ask(prefix + SELF, { port })
   expect(seen.map(({ vault }) => vault)).toEqual(['undeclared', 'undeclared', 'prod'])
 })
 
 it('reports a Vault that disconnects or times out, retries no write, and finds the working node', async () => {
-  expect(await ask('/env/broken/v1/x', { method: 'POST', body: '{}' })).toMatchObject({
+  expect(await ask(`/env/broken${SELF}`, { method: 'POST', body: '{}' })).toMatchObject({
     status: 502,
     body: expect.stringContaining('may have succeeded'),
   })
   expect(seen).toHaveLength(1)
-  expect((await ask('/env/cluster/v1/x')).body).toBe('active')
-  expect((await ask('/v1/silent', { port: (await serve({ timeoutMs: 100 })).port })).status).toBe(504)
+  expect((await ask(`/env/cluster${SELF}`)).body).toBe('active')
+  expect((await ask('/v1/auth/silent/login', { port: (await serve({ timeoutMs: 100 })).port })).status).toBe(504)
 })
 
 it('serves a shared deployment over TLS, only under its configured URL', async () => {
   const { port } = await serve({ tlsCert: tls.certificateFile, tlsKey: tls.keyFile, url: 'https://plenum.example.com' })
   const how = { port, ca: tls.certificate, servername: 'localhost' }
   const headers = { host: 'plenum.example.com', origin: 'https://plenum.example.com' }
-  expect(await ask('/v1/x', { ...how, headers })).toMatchObject({
+  expect(await ask(SELF, { ...how, headers })).toMatchObject({
     body: 'dev',
     headers: { 'strict-transport-security': 'max-age=31536000' },
   })
-  expect((await ask('/v1/x', how)).status).toBe(403)
+  expect((await ask(SELF, how)).status).toBe(403)
 })
 
 it('refuses to start with plain HTTP on a non-loopback address, or with an invalid setup', async () => {
@@ -233,13 +261,13 @@ it('refuses to start with plain HTTP on a non-loopback address, or with an inval
 
 it('follows an embedded server as it starts and stops, and opens its store only for local use', async () => {
   const down = { status: 502, body: expect.stringContaining('plenum up -e local') }
-  expect(await ask('/env/local/v1/sys/health')).toMatchObject(down)
+  expect(await ask(`/env/local${MOUNTS}`)).toMatchObject(down)
   const started = await bringUpHere(open('local'), 0, agreeing())
-  expect((await ask('/env/local/v1/sys/health')).status).toBe(200)
+  expect((await ask(`/env/local${MOUNTS}`)).status).toBe(200)
   await started.close()
-  expect((await ask('/env/local/v1/sys/health')).status).toBe(200)
+  expect((await ask(`/env/local${MOUNTS}`)).status).toBe(200)
   const { port } = await serve({ url: 'https://plenum.example.com' })
-  expect(await ask('/env/local/v1/sys/health', { port, headers: { host: 'plenum.example.com' } })).toMatchObject(down)
+  expect(await ask(`/env/local${MOUNTS}`, { port, headers: { host: 'plenum.example.com' } })).toMatchObject(down)
 })
 
 it.each(['browser', 'no-browser'])(
