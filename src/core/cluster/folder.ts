@@ -16,6 +16,7 @@ import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, decodeText } from '..
 import { CommandError } from '../../base/findings/failure.ts'
 import { findHub, type HubOptions, nearestHub, shown } from '../runtime/open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
+import { NO_CHECKOUT } from '../runtime/visitor.ts'
 
 export interface ClusterOptions extends HubOptions {
   readonly dir?: string | undefined
@@ -32,7 +33,7 @@ export function clusterPath({ dir, hub, environment }: ClusterOptions): string {
       hint: 'use letters, digits, - and _',
       status: 2,
     })
-  return join(findHub(hub).folder, 'cluster', environment)
+  return join(hub === NO_CHECKOUT.file ? NO_CHECKOUT.folder : findHub(hub).folder, 'cluster', environment)
 }
 
 /** Reads the cluster's folder. Returns undefined if it contains no cluster.json. @throws {CommandError} */

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { configFolder } from './config-folder.ts'
 import type { Endpoint } from './endpoint-type.ts'
+import type { FoundHub } from './find-hub.ts'
 import type { OpenHub } from './open-hub.ts'
 import { envSourceOf } from './process-env.ts'
 import { runFolder } from './run-folder.ts'
@@ -19,6 +20,9 @@ export interface Visitor {
   /** With `edit`, declarations may change, but never a field's source. `none` comes from `withoutCheckout`. */
   readonly checkout: 'edit' | 'read' | 'none'
 }
+
+/** Where a hub without a checkout claims to be. */
+export const NO_CHECKOUT: FoundHub = { folder: join(devNull, 'plenum'), file: join(devNull, 'plenum/plenum.yaml') }
 
 type Visited = Pick<OpenHub, 'visitor'>
 
@@ -34,8 +38,8 @@ export const editsFiles = ({ visitor }: Visited): boolean => (visitor?.checkout 
 export function withoutCheckout(open: OpenHub, visitor: Omit<Visitor, 'checkout'>): OpenHub {
   const { name, prefix, airflow, vault, teams, environments } = open.hub
   const { environment, target, commandName, consent } = open
-  const folder = join(devNull, 'plenum')
-  const place = { file: join(folder, 'plenum.yaml'), folder, envFiles: [] }
+  const { folder } = NO_CHECKOUT
+  const place = { ...NO_CHECKOUT, envFiles: [] }
   return {
     hub: { name, prefix, airflow, vault, teams, environments, ...place, projects: [], entries: [] },
     environment,

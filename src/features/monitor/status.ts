@@ -63,7 +63,7 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
   let step: keyof typeof AFTER_FAILURE = 'server'
   try {
     const { service, ...nodes } = await checkServer(hub, signal)
-    const server = { ...nodes, findings: [...nodes.findings, ...findBrokenUnits(hub)] }
+    const server = { ...nodes, findings: [...nodes.findings, ...(hasCheckout(hub) ? findBrokenUnits(hub) : [])] }
     const isStopped = server.nodeCount === 0
     const isService = hub.target.kind === 'service'
     if (isStopped && !isService) requireStoreConsent(hub)
