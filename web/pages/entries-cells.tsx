@@ -3,7 +3,7 @@ import { abridged, plural } from '../../src/base/text/plural.ts'
 import { entryAddress } from '../address.ts'
 import { sentence } from '../format.ts'
 import { kindOf, sharingText, shortTitleOf } from '../model/entry.ts'
-import { Age } from '../parts/notices.tsx'
+import { Age, Prose } from '../parts/notices.tsx'
 import { isRequestFailure } from '../vault/request.ts'
 import { sessions } from '../vault/session.ts'
 import { type Column, type Item, type Row, isHidden, issuesOf, usageOf } from './entries-rows.ts'
@@ -51,10 +51,10 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           data-row
           href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)}
           title={name ?? entry.id}
-          aria-label={title}
+          data-end={title.slice(-KEPT_END)}
+          style={{ '--length': title.length }}
         >
-          {title.length > KEPT_END && <span>{title.slice(0, -KEPT_END)}</span>}
-          {title.slice(-KEPT_END)}
+          <span>{title}</span>
         </a>
         {sharing && (
           <span class="tag" title={sharing}>
@@ -77,7 +77,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
       </span>
       {showsIssues ? (
         <span role="cell" class={`issue ${issues[0]?.tone}`} title={issues.map(({ text }) => text).join('\n')}>
-          {issues[0]?.text} {issues.length > 1 && <small>and {issues.length - 1} more</small>}
+          <Prose text={issues[0]?.text ?? ''} /> {issues.length > 1 && <small>and {issues.length - 1} more</small>}
         </span>
       ) : (
         <>
