@@ -16,6 +16,8 @@ import { type Entry, expiresAt, isInSync, isLive, type Kind } from './entry.ts'
 import { type Authorship, authorshipOf, type Trace, type Writer, writerOf } from './writers.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 import { envNameOf } from '../../hub/env-var-entry.ts'
+import { entriesWithId } from '../../hub/pages.ts'
+import { isSharedWith } from './team-copies.ts'
 
 export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly kind: Kind
@@ -95,16 +97,24 @@ export function undeclaredWarning(hub: Hub, entry: Entry, name: string): [text: 
   ]
 }
 
+/** A team's DAGs get the team's own entry instead of a shared one with the same ID. */
+function sharerOfSameId(hub: Hub, { kind, id, project, declared }: Entry): string | undefined {
+  if (hub.teams !== 'apart' || declared !== undefined || project === undefined) return undefined
+  return entriesWithId(hub, id).find((one) => one.kind === kind && isSharedWith(one, project))?.project
+}
+
 /** In a private store, an undeclared entry may be another branch's. */
 function problemOf(hub: Hub, entry: Entry, isPrivate: boolean): string | null {
   const { declared, stored } = entry
   if (!isLive(stored)) return stored === undefined ? 'missing in Vault' : 'deleted in Vault'
   const expiry = expiresAt(stored)
+  const sharer = sharerOfSameId(hub, entry)
   const problems = [
     !declared && !isPrivate && needsDeclaration(hub, entry) && 'not declared: the next apply will delete it',
     declared?.external === false &&
       !isInSync(stored) &&
       (wasApplied(stored?.customMetadata ?? {}) ? 'changed in Vault since the last apply' : 'not applied yet'),
+    sharer && `it hides the ${entry.kind} that ${sharer} shares: save it under another ID, then delete it`,
     expiry !== undefined && `Vault will delete it on ${expiryDate(expiry)} (delete_version_after)`,
   ]
   return problems.filter(Boolean).join('; ') || null
