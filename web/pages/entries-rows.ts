@@ -33,10 +33,10 @@ export function rowsOf(columns: readonly Column[]): Row[] {
   for (const { env, value } of columns) {
     const owners = new Map(value?.projects.map(({ name, owner }) => [name, owner]))
     for (const entry of value?.entries ?? []) {
-      const { kind, id, envVar, project = '', variables = [] } = entry
+      const { kind, id, envVar, project = '', sharedBy = '', variables = [] } = entry
       const add = (order: string, item: Item) => {
-        // With `teams: apart`, several teams may have an entry with the same id.
-        const key = `${order} ${id} ${value?.isApart ? project : ''}`
+        // With `teams: apart`, several teams may have an entry with the same id, and a team may have deleted its own.
+        const key = `${order} ${id} ${value?.isApart ? `${project} ${sharedBy}` : ''}`
         const row = rows.get(key) ?? { ...item, key, project, owner: owners.get(project), items: [] }
         row.items.push(item)
         rows.set(key, row)
