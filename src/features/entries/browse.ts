@@ -5,7 +5,7 @@
 import { type ConnectionSummary, readSummaryRecord } from '../../hub/connection-summary.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import type { EntrySummary } from '../../core/entries/summary.ts'
-import { type Hub, projectNamed } from '../../hub/index.ts'
+import { type Hub, SHARED, projectNamed } from '../../hub/index.ts'
 import {
   type IndexRow,
   type Indexes,
@@ -16,7 +16,7 @@ import {
 import { type Recalled, surveyWithCopies } from '../../core/entries/inventory.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { type Summarized, summarizeEntries } from './list.ts'
-import { entryFoldersOf, locateInHub } from '../../core/apply/index.ts'
+import { entryFoldersOf } from '../../core/apply/index.ts'
 import { plenum } from '../../base/findings/command-line.ts'
 export interface BrowsedEntry {
   readonly entry: Entry
@@ -64,7 +64,9 @@ export function withPublished(hub: Hub, { entry, summary, loss }: Summarized, { 
   const newest = isLive(entry.stored) ? entry.stored?.versions.at(-1) : undefined
   const marks = entry.stored?.customMetadata ?? {}
   const [stale] = newest && indexed ? (row?.staleCopies ?? []) : []
-  const team = stale && (projectNamed(hub, locateInHub(hub, stale)?.team) ?? 'all teams')
+  // The hub lacks the team that gets the copy if the user may not see it.
+  const folder = stale?.split('/').at(-1 - entry.id.split('/').length)
+  const team = folder === SHARED ? 'all teams' : (projectNamed(hub, folder) ?? folder)
   const ofCopy = team && `the copy shared with ${team} was out of date at the last check: run ${plenum('plan')}`
   return {
     entry,
