@@ -4,6 +4,7 @@ import { CommandError, type Problem, describeFailure, usageError } from '../../b
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { type EntryVersion, versionsOf } from './history.ts'
 import type { Hub } from '../../hub/index.ts'
+import { projectByPrefix } from '../../hub/access/people-policies.ts'
 import { type Indexes, indexedVersion, readIndexes } from '../../core/entry-index/index.ts'
 import type { NamedEntry } from './save-fields.ts'
 import { type Session, entryWithId, requireFree } from '../../core/entries/find.ts'
@@ -29,7 +30,8 @@ export async function inspectEntry(session: Session, named: NamedEntry): Promise
   const found = await entryWithId(session, `${named.kind}:${named.id}`, 'or-copy')
   const entry = found ?? (await entryOfNew(hub, named))
   const at = (api: string): string => `${mount}/${api}/${entry.path}`
-  const projects = hub.projects.filter(({ name }) => name === entry.project)
+  const indexedIn = entry.project ?? projectByPrefix(hub)(entry.id)
+  const projects = hub.projects.filter(({ name }) => name === indexedIn)
   const [content, indexes, versions, can, refusal, isPrivate] = await Promise.all([
     isLive(entry.stored) ? readNames(session, entry) : undefined,
     readIndexes(session, projects),

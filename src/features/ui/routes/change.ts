@@ -34,6 +34,7 @@ import { declarationIn } from '../../../core/entries/sources.ts'
 import { deletionNotes } from './usage.ts'
 import { looksLikeSetting } from '../../../hub/env-var-values.ts'
 import { mapBounded } from '../../../base/concurrency/index.ts'
+import { projectByPrefix } from '../../../hub/access/people-policies.ts'
 import { readIndexes } from '../../../core/entry-index/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
@@ -183,7 +184,9 @@ async function declare(visit: Visit, added: readonly AddedEntry[], isDryRun: boo
 const SECRETS_WAIT = 'programs get an environment variable or a service secret only once it is declared'
 
 async function withUsage(visit: Visit, entries: readonly Reviewed[]): Promise<Reviewed[]> {
-  const projects = visit.hub.projects.filter(({ name }) => entries.some(({ project }) => project === name))
+  const byPrefix = projectByPrefix(visit.hub)
+  const indexedIn = new Set(entries.map(({ id, project }) => project ?? byPrefix(id)))
+  const projects = visit.hub.projects.filter(({ name }) => indexedIn.has(name))
   const { rows } = await inVisit(visit, (session) => readIndexes(session, projects))
   const byName = new Map(rows.values().map((row) => [`${row.kind}:${row.id}`, row]))
   return entries.map((one) => {
