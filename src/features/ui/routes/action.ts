@@ -6,6 +6,7 @@ import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import type { Visit } from '../visit.ts'
 import { createHash } from 'node:crypto'
 import { describeFailure } from '../../../base/findings/failure.ts'
+import { plenum } from '../../../base/findings/command-line.ts'
 export interface Action<Result> extends ActionSettings {
   /** Validates a request. Returns the work to run, or undefined if the request is invalid. */
   prepare(request: unknown): ((visit: Visit) => Promise<Result>) | undefined
@@ -85,6 +86,8 @@ const STATUSES: readonly (readonly [status: number, codes: RegExp])[] = [
 export function refusalOf(error: unknown): Refusal {
   const [problem] = describeFailure(error).problems
   if (problem === undefined || problem.code === 'internal' || problem.code === 'system') throw error
+  if (problem.code === 'vault-not-found' && /\/metadata\/.*no handler for route/.test(problem.message))
+    return { status: 404, text: 'the hub is not set up in this Vault yet', hint: `run ${plenum('up')}` }
   const [status = 422] = STATUSES.find(([, codes]) => codes.test(problem.code)) ?? []
   return { status, text: problem.message, hint: problem.hint }
 }
