@@ -16,7 +16,7 @@ import { MAX_RECORD_SIZE, readStoredFile, readWithinLimit, decodeText } from '..
 import { CommandError } from '../../base/findings/failure.ts'
 import { findHub, type HubOptions, nearestHub, shown } from '../runtime/open-hub.ts'
 import { plenum } from '../../base/findings/command-line.ts'
-import { NO_CHECKOUT } from '../runtime/visitor.ts'
+import { NO_CHECKOUT } from '../runtime/find-hub.ts'
 
 export interface ClusterOptions extends HubOptions {
   readonly dir?: string | undefined

@@ -42,7 +42,7 @@ export interface Recalled {
 }
 
 /** With more entries than this, reading each one's metadata would keep a page waiting. */
-const MAX_WITHOUT_RECALL = 250
+const MAX_WITHOUT_RECALL = 100
 
 export interface SurveyOptions {
   /** `total` is an estimate, because Vault may also have undeclared entries. */

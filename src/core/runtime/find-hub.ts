@@ -1,5 +1,6 @@
 /** Finds plenum.yaml without loading the parser. */
 import { existsSync, statSync } from 'node:fs'
+import { devNull } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { plenum } from '../../base/findings/command-line.ts'
@@ -54,3 +55,6 @@ function noHub(message: string): CommandError {
     hint: `run ${plenum('init')} to create a hub, or ${plenum('adopt')} in an existing Airflow project\nif you already have a hub, change to its folder or pass --hub DIR`,
   })
 }
+
+/** Where a hub without a checkout claims to be. See visitor.ts. */
+export const NO_CHECKOUT: FoundHub = { folder: join(devNull, 'plenum'), file: join(devNull, 'plenum/plenum.yaml') }

@@ -3,7 +3,6 @@
  * errors. The code in `src/hub` can access environment variables and the disk only through this module.
  */
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
-import { devNull } from 'node:os'
 import { basename, relative } from 'node:path'
 import {
   type Declaration,
@@ -19,7 +18,7 @@ import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { type ConfigFolder, configFolder } from './config-folder.ts'
 import type { ConsentOptions } from './consent.ts'
 import { CommandError, type Problem, ProblemsError, systemHint } from '../../base/findings/failure.ts'
-import { findHub, type FoundHub } from './find-hub.ts'
+import { findHub, type FoundHub, NO_CHECKOUT } from './find-hub.ts'
 import { readKnownStores } from './embedded/known-stores.ts'
 import { prepareRunFolder, type RunFolder, runFolder } from './run-folder.ts'
 import {
@@ -336,7 +335,7 @@ export function problemOf({ code, at, path, text, hint }: HubMessage): Problem {
 export function requireProject({ file, projects }: Hub, project: string): void {
   if (projects.some(({ name }) => name === project)) return
   // A hub without a checkout has only the projects that a visitor of the web UI may see.
-  const [place, how] = file.startsWith(devNull) ? ['your projects', ''] : [shown(file), '; choose one with --project']
+  const [place, how] = file === NO_CHECKOUT.file ? ['your projects', ''] : [shown(file), '; choose one with --project']
   throw new CommandError('project-unknown', `project ${JSON.stringify(project)} not found in ${place}`, {
     hint: `available projects: ${projects.map(({ name }) => name).join(', ')}${how}`,
     status: 2,

@@ -2,16 +2,11 @@
  * A visitor is a user of the web UI. Its server runs the commands' operations with the visitor's token, so the visitor
  * must get none of this machine's logins, programs or files by that.
  */
-import { devNull } from 'node:os'
-import { join } from 'node:path'
 import { configFolder } from './config-folder.ts'
-import type { FoundHub } from './find-hub.ts'
+import { NO_CHECKOUT } from './find-hub.ts'
 import type { OpenHub, Visitor } from './open-hub.ts'
 import { envSourceOf } from './process-env.ts'
 import { runFolder } from './run-folder.ts'
-
-/** Where a hub without a checkout claims to be. */
-export const NO_CHECKOUT: FoundHub = { folder: join(devNull, 'plenum'), file: join(devNull, 'plenum/plenum.yaml') }
 
 type Visited = Pick<OpenHub, 'visitor'>
 

@@ -48,38 +48,29 @@ export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions
     if (typeof token !== 'string' || !/^[!-~]+$/.test(token)) return refusal(401, 'sign in first')
     const isOwnMachine = isLocal && !isForwarded(request)
     if (action.isLocalOnly && !isOwnMachine) return refusal(404, 'only a local plenum ui can do this')
-    const body = await readBody(request, MAX_BODY_BYTES)
-    if (!Buffer.isBuffer(body)) return body
-    const asked = parseRecord(body.toString())
-    const work = action.prepare(asked)
-    if (work === undefined) return refusal(400, 'invalid request body for this route')
-
     const left = new AbortController()
     response.once('close', () => left.abort())
-    const isWrite = asked?.['confirm'] !== undefined
-    // A confirmed write runs to its end, even if the tab closes.
-    const signal = isWrite
-      ? new AbortController().signal
-      : AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
-    const warnings: Warning[] = []
-    const observer: Observer = {
-      tell: (event) => void (event.kind === 'warning' && warnings.push({ text: event.text, hint: event.hint })),
-    }
+    const limit = AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
     const key = createHash('sha256').update(`${environment} ${token}`).digest('hex')
-    const run = async (admitted: Admitted): Promise<Reply> => {
-      signal.throwIfAborted()
-      const visit = await visits.open(admitted, { isLocal: isOwnMachine, origin, observer, signal })
-      const text = JSON.stringify({ result: await work(visit), warnings })
-      // The size of a compressed reply can betray its content, so only lists are compressed, which have no values.
-      if (!action.isList || !/\bgzip\b/.test(request.headers['accept-encoding'] ?? ''))
-        return { status: 200, body: text }
-      return { status: 200, body: await promisify(gzip)(text), headers: { 'content-encoding': 'gzip' } }
-    }
-    const answer = (admitted: Admitted): Promise<Reply> => {
-      const start = () => turns.run(key, () => run(admitted))
-      if (!isWrite) return start()
+
+    const answer = async (admitted: Admitted): Promise<Reply> => {
+      const body = await readBody(request, MAX_BODY_BYTES)
+      if (!Buffer.isBuffer(body)) return body
+      const asked = parseRecord(body.toString())
+      const work = action.prepare(asked)
+      if (work === undefined) return refusal(400, 'invalid request body for this route')
+      const compresses = action.isList === true && /\bgzip\b/.test(request.headers['accept-encoding'] ?? '')
+      const start = (signal: AbortSignal): Promise<Reply> =>
+        turns.run(key, () =>
+          replyOf(compresses, async (observer) => {
+            signal.throwIfAborted()
+            return work(await visits.open(admitted, { isLocal: isOwnMachine, origin, observer, signal }))
+          }),
+        )
+      if (asked?.['confirm'] === undefined) return unlessAborted(start(limit), limit)
       const id = createHash('sha256').update(`${key} ${name} `).update(body).digest('hex')
-      const reply = confirmed.get(id) ?? start()
+      // A confirmed write runs to its end, even if the tab closes.
+      const reply = confirmed.get(id) ?? start(new AbortController().signal)
       if (!confirmed.has(id)) confirmed.set(id, reply)
       return reply.catch((error: unknown) => {
         // After a full queue or an outage, the same request may succeed.
@@ -87,15 +78,24 @@ export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions
         throw error
       })
     }
-    return withSelection({ environment }, async () => {
-      try {
-        return await unlessAborted(visits.admit(environment, sensitive(token), signal, answer), signal)
-      } catch (error) {
-        if (!signal.aborted) return replyTo(error, action.ifUnavailable?.(vault.hub))
+    return withSelection({ environment }, () =>
+      visits.admit(environment, sensitive(token), limit, answer).catch((error: unknown) => {
+        if (!limit.aborted) return replyTo(error, action.ifUnavailable?.(vault.hub))
         return refusal(504, `the request did not finish within ${timeoutMs / 1000} s`)
-      }
-    })
+      }),
+    )
   }
+}
+
+/** The size of a compressed reply can betray its content, so `compresses` is only for replies without values. */
+async function replyOf(compresses: boolean, work: (observer: Observer) => Promise<unknown>): Promise<Reply> {
+  const warnings: Warning[] = []
+  const result = await work({
+    tell: (event) => void (event.kind === 'warning' && warnings.push({ text: event.text, hint: event.hint })),
+  })
+  const body = JSON.stringify({ result, warnings })
+  if (!compresses) return { status: 200, body }
+  return { status: 200, body: await promisify(gzip)(body), headers: { 'content-encoding': 'gzip' } }
 }
 
 /** A reverse proxy can expose `plenum ui` to other users even if it was started without `--url`. */
@@ -106,7 +106,9 @@ export function isForwarded({ headers }: IncomingMessage): boolean {
 /** A database driver may go on until its own timeout. The operation keeps its turn that long. */
 function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
-    signal.addEventListener('abort', () => reject(new Error('aborted')), { once: true })
+    const abort = (): void => reject(new Error('aborted'))
+    if (signal.aborted) abort()
+    signal.addEventListener('abort', abort, { once: true })
     work.then(resolve, reject)
   })
 }

@@ -57,6 +57,7 @@ export async function forwardToVault(
  */
 export function readBody(request: IncomingMessage, maxBytes: number): Promise<Buffer | Reply> {
   return new Promise((resolve) => {
+    if (request.destroyed) resolve(refusal(400, 'the request was interrupted'))
     const chunks: Buffer[] = []
     let size = 0
     request.on('data', (chunk: Buffer) => {
