@@ -10,12 +10,17 @@ export interface Between {
   close(): Promise<void>
 }
 
+/** `refusal` returns a status with which to respond in Vault's place, or undefined to pass the request on. */
 export async function startBetween(
   address: string,
   onDone: (request: { readonly method: string; readonly url: string; readonly status: number }) => void | Promise<void>,
+  refusal?: (method: string, url: string) => number | undefined,
 ): Promise<Between> {
   const handOn = async (request: IncomingMessage, body: Buffer, response: ServerResponse): Promise<void> => {
     const { method = '', url = '', headers } = request
+    const status = refusal?.(method, url)
+    if (status !== undefined)
+      return void response.writeHead(status, { 'content-type': 'application/json' }).end('{"errors":[]}')
     const answer = await fetch(`${address}${url}`, {
       method,
       headers: {

@@ -6,12 +6,15 @@ import { heartbeatPath } from '../../src/hub/formats/heartbeat-format.ts'
 import { section, statusPath, statusText } from '../../src/hub/formats/status-format.ts'
 import { createChildToken } from '../../src/vault/index.ts'
 import { clientOf, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
+import { SERVERS, type Server, signInAt } from './servers.helper.ts'
 import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
 
 useTwoVaults()
 useBrowser()
 
 type Environment = 'dev' | 'prod'
+
+const NOT_IN_AIRFLOW = 'Not checked in Airflow, and no other problems seen'
 
 let hub: TwoVaults
 let address: string
@@ -45,8 +48,8 @@ async function tokenOf(env: Environment, role: string): Promise<string> {
 }
 
 /** Opens the overview, signed in to both environments. */
-async function inBoth(roles: Record<Environment, string>): Promise<Visitor> {
-  const person = await visit(`${address}/ui/overview`, { token: await tokenOf('dev', roles.dev) })
+async function inBoth(roles: Record<Environment, string>, server: Server = 'local', at = address): Promise<Visitor> {
+  const person = await signInAt(server, await visit(`${at}/ui/overview`), await tokenOf('dev', roles.dev))
   await person.press('Sign in to prod')
   await person.signIn(await tokenOf('prod', roles.prod))
   return person
@@ -65,30 +68,31 @@ function gate() {
   return { opened: once(target, 'open'), open: () => target.emit('open') }
 }
 
-async function landing(person: Visitor, query = ''): Promise<string> {
-  await person.page.goto(`${address}/ui/${query}`)
+async function landing(person: Visitor): Promise<string> {
+  await person.page.goto(`${address}/ui/`)
   await person.page.waitForURL(/\/ui\/\w/)
   return person.page.url().slice(address.length)
 }
 
-it('opens on the list if there are no problems, and shows what was not checked', async () => {
-  const person = await inBoth({ dev: 'read', prod: 'read' })
-  await person.inspects(/No problems found.*, but not checked in Airflow/)
+it.for(SERVERS)('opens on the list if there are no problems, and shows what was not checked (%s)', async (server) => {
+  const person = await inBoth({ dev: 'read', prod: 'read' }, server)
+  await person.inspects(NOT_IN_AIRFLOW)
   expect(await marksOf(person, 'prod')()).toEqual(['OK', 'OK', ...Array(6).fill('Not checked')])
   expect(await textOf(person, 'Not checked')()).toContain('Whether connections work')
   // There is one line for each apply, and one for each entry that was written individually.
-  expect((await textOf(person, 'Recent changes')()).match(/6 entries created|partner created/g)).toHaveLength(4)
+  const created = async () => (await textOf(person, 'Recent changes')()).match(/6 entries created|partner created/g)
+  await expect.poll(created).toHaveLength(4)
   expect(await landing(person)).toBe('/ui/entries')
   expect(person.reads).toEqual([])
-  expect(person.requests.join()).not.toContain('"readsValues":true')
 })
 
 it('does not block the list on a slow status check, and flags the link if there is a problem', async () => {
   const person = await visit(`${address}/ui/entries`, { token: await tokenOf('dev', 'read') })
   const listed = gate()
-  await person.page.route('**/local/dev/status', async (route) => {
+  await person.page.route('**/api/dev/status', async (route) => {
     await listed.opened
-    await route.fulfill({ json: [{ name: 'backup', state: 'problem', summary: null, findings: [] }] })
+    const sections = [{ name: 'backup', state: 'problem', summary: null, findings: [] }]
+    await route.fulfill({ json: { result: { sections, canCheckMore: false }, warnings: [] } })
   })
   expect(await landing(person)).toBe('/ui/entries')
   listed.open()
@@ -101,41 +105,34 @@ it('runs the full check on request, and never shows a failed check as ok', async
   await person.sees(/^not checked: values$/)
   await person.press('Run full check of prod')
   await person.sees('Vault matches plenum.yaml')
-  await person.page.route('**/env/prod/v1/**', (route) => route.fulfill({ status: 502, json: {} }))
-  await person.page.route('**/local/prod/status', (route) => route.abort())
+  await person.page.route('**/api/prod/status', (route) => route.abort())
   await person.press('Refresh')
   await person.inspects('Could not check prod')
   await expect.poll(marksOf(person, 'prod')).toEqual([])
   expect(person.requests.filter((one) => one.includes('"readsValues":true'))).toHaveLength(1)
 })
 
-it('shows the published status and its age if hub.json was saved for another server', async () => {
-  const at = Date.now() - 3.5 * 86_400_000
-  const sections = [
-    { ...section('airflow', 'all lookups come from Vault'), at: Date.now() },
-    { ...section('credentials', 'none that expire'), at },
-    { ...section('rotations', 'none due'), at: Date.now() },
-  ]
-  await clientOf('prod').request('POST', `${hub.name}/data/${statusPath(hub.name)}`, {
-    body: { data: { json: statusText(sections) } },
-  })
-  const person = await inBoth({ dev: 'read-sales', prod: 'read' })
-  await person.page.route('**/ui/hub.json', async (route) =>
-    route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: ['http://127.0.0.1:1'] } }),
-  )
-  await person.sees('No problems found')
-  await person.page.reload()
-  person.requests.splice(0)
-  await person.inspects('Out of date: checked 3 d ago')
-  expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked', 'OK'])
-  await person.sees('plenum status -e prod')
-  await person.sees('Requires a role in all projects')
-  // Airflow was not asked for the new value.
-  await hub.post('prod', 'data', 'connections/partner', { data: { conn_type: 'http', password: `${CANARY}-new` } })
+it.for(SERVERS)("adds published problems to a teammate's status, and passes nothing by them (%s)", async (server) => {
+  const publish = (at: number) => {
+    const noBackup = section('backup', null, [{ state: 'problem', message: 'none recorded', hint: null }])
+    const sections = [section('credentials', 'none that expire'), section('rotations', 'none due'), noBackup]
+    return clientOf('prod').request('POST', `${hub.name}/data/${statusPath(hub.name)}`, {
+      body: { data: { json: statusText(sections.map((one) => ({ ...one, at }))) } },
+    })
+  }
+  const lastMarks = async () => (await marksOf(person, 'prod')()).slice(-4)
+  await publish(Date.now())
+  const person = await inBoth({ dev: 'read-sales', prod: 'read' }, server)
+  await person.inspects('Needs attention in prod')
+  expect(await lastMarks()).toEqual(['Not checked', 'Not checked', 'Problem', 'Not checked'])
+  expect(await textOf(person, 'Status of prod')()).toContain('no problem at the last published check')
+  await person.sees('This check requires a role in all projects')
+
+  await publish(Date.now() - 3.2 * 86_400_000)
   await person.press('Refresh')
-  await expect.poll(textOf(person, 'Status of prod')).toContain('not checked in Airflow')
-  expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked', 'Not checked'])
-  expect(person.requests.join()).not.toContain('/local/')
+  await person.inspects(NOT_IN_AIRFLOW)
+  await person.sees('none recorded (3 days ago)')
+  expect(await lastMarks()).toEqual(Array(4).fill('Not checked'))
   await hub.apply('prod')
 })
 
@@ -156,13 +153,14 @@ it("shows the maintenance service's heartbeat, and its newer result for backups"
     status,
   }
   await write(heartbeatPath(hub.name), { ...beat, at: Date.now() })
-  const person = await inBoth({ dev: 'read', prod: 'read' })
-  await person.page.route('**/ui/hub.json', async (route) =>
-    route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: undefined } }),
-  )
-  await person.page.reload()
+  const declared = hub.text()
+  hub.put('plenum.yaml', declared.replace('\nenv_files', '\n    maintenance: { skip: [backup] }$&'))
+  const maintained = await serve(hub.open('dev'))
+  hub.put('plenum.yaml', declared)
+  const person = await inBoth({ dev: 'read', prod: 'read' }, 'hosted', maintained.address)
   await person.inspects('running on ops-1')
-  await person.sees('a fresh backup')
+  await person.sees(NOT_IN_AIRFLOW)
+  expect(await textOf(person, 'Status of prod')()).not.toContain('none recorded')
   await write(heartbeatPath(hub.name), { ...beat, at: Date.now() - 600_000, declarations: 'd0' })
   await person.press('Refresh')
   await person.inspects('the last heartbeat came from ops-1 10 minutes ago')
@@ -172,32 +170,21 @@ it("shows the maintenance service's heartbeat, and its newer result for backups"
   await hub.apply('prod')
 })
 
-it('runs a live check on Refresh, and remembers the result after a reload', async () => {
-  const person = await inBoth({ dev: 'read', prod: 'read' })
-  await person.page.route('**/ui/hub.json', async (route) =>
-    route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: undefined } }),
-  )
-  // Without `detailed-metadata`, versions come from the index, as they do on HashiCorp Vault.
-  await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404, json: {} }))
-  await person.sees('No problems found')
-  await person.page.reload()
-  await person.sees(/No problems found as of/)
-  await person.press('Refresh')
-  await person.sees('No problems found, but')
+it.for(SERVERS)('checks again on Refresh, and finds no issue only if it could look (%s)', async (server) => {
+  const person = await inBoth({ dev: 'read', prod: 'read' }, server)
+  await person.sees(NOT_IN_AIRFLOW)
   expect(await person.page.locator('h1 .good').count()).toBe(0)
 
   await hub.post('prod', 'delete', 'variables/legacy', { versions: [1] })
   await person.press('Refresh')
   await person.sees('Declared, but deleted in prod')
-  await person.page.reload()
   await person.inspects('Needs attention in prod')
   expect(await textOf(person, 'Issues')()).toContain('1 declared entry is missing')
   await hub.post('prod', 'undelete', 'variables/legacy', { versions: [1] })
   await person.page.reload()
-  await person.sees(/No problems found as of/)
-  expect(await person.page.evaluate(`sessionStorage.getItem('plenum-outdated')`)).toBeNull()
+  await person.sees(NOT_IN_AIRFLOW)
 
-  await person.page.route('**/v1/**', (route) => route.fulfill({ status: 502, json: {} }))
+  await person.page.route('**/api/**', (route) => route.fulfill({ status: 502, json: {} }))
   await person.press('Refresh')
   await person.inspects('No entries were checked.')
   await expect.poll(() => person.page.getByRole('alert').count()).toBe(2)
@@ -215,39 +202,31 @@ it('is the first screen when entries have issues or are missing, and leads to th
     await hub.apply(env)
   }
   const person = await inBoth({ dev: 'edit', prod: 'edit' })
-  expect(await landing(person, '?find=mail')).toBe('/ui/entries?find=mail')
   expect(await landing(person)).toBe('/ui/overview')
   await person.inspects('Needs attention in dev and prod')
-  await expect.poll(textOf(person, 'Issues')).toMatch(/a sales\s+Changed outside Plenum in prod/)
+  await expect.poll(textOf(person, 'Issues')).toMatch(/a sales\s+Changed in Vault since the last apply.\s+prod/)
   await expect.poll(textOf(person, 'Missing entries')).toMatch(/Declared, but deleted in prod/)
   expect(await textOf(person, 'Possibly missing')()).toMatch(/only_here.*Not declared, and missing in prod/s)
-  expect(await textOf(person, 'Recent changes')()).toMatch(
-    /partner changed: login\s+(?:just now|\d+ min ago) · token-editor/,
-  )
+  await expect
+    .poll(textOf(person, 'Recent changes'))
+    .toMatch(/partner updated: login\s+(?:just now|\d+ min ago) · token-editor/)
   await person.press('Add only_here in prod')
   expect(person.page.url()).toBe(`${address}/ui/prod/variables/only_here`)
   expect(person.reads).toEqual([])
 })
 
-it('compares secrets on request as plenum compare does, and reports what it could not read', async () => {
+it('compares secrets on request as plenum compare does, and can be cancelled', async () => {
   const person = await inBoth({ dev: 'read', prod: 'read' })
   await person.sees('the audit log records each read')
   const cancelled = gate()
-  const values = /\/data\/airflow\//
-  await person.page.route(values, (route) => cancelled.opened.then(() => route.continue()))
+  await person.page.route('**/compare', (route) => cancelled.opened.then(() => route.continue()), { times: 1 })
   await person.press('Compare secrets', 'Cancel')
   cancelled.open()
   await person.sees('Cancelled. Nothing was compared.')
-  expect(person.reads.length).toBeLessThanOrEqual(6)
 
-  await person.page.route(/prod\/.*\/data\/airflow\/variables\/c\b/, (route) =>
-    route.fulfill({ status: 403, json: {} }),
-  )
   await person.press('Compare secrets')
-  await person.inspects('1 shared secret, 1 entry with different fields')
-  expect(await textOf(person, 'Compare environments')()).toMatch(
-    /Not compared: 1 entry in prod \(permission denied\): c\s+Same secret in dev and prod\s+mail password.*partner has no login in dev/s,
-  )
+  await person.inspects('1 shared secret')
+  expect(await textOf(person, 'Compare environments')()).toMatch(/Same secret in dev and prod\s+mail password$/)
   expect((await hub.compare()).sharedSecrets.flat().map(({ id, field }) => `${id} ${field}`)).toEqual(
     Array(2).fill('mail password'),
   )
@@ -269,28 +248,28 @@ it('reflects plenum.yaml before it is applied, and reloads when the indexes are 
   expect(await textOf(person, 'Missing entries')()).toMatch(/^(?!.*deleted in prod).*modern sales\s+Declared/s)
 })
 
-it('counts entries that were never applied as missing, for the operator and for a teammate', async () => {
+it('counts entries that were never applied as missing, or says that it could not check them', async () => {
   hub = new TwoVaults('\nprojects:\n  sales: { variables: { a: x } }\n  crm: { connections: {} }')
   ;({ address } = await serve(hub.open('dev')))
   const first = await visit(`${address}/ui/overview`, { token: (await createChildToken(clientOf('dev'), {})).reveal() })
-  await first.sees('1 declared entry is missing in dev')
+  await first.sees('The hub is not set up in this Vault yet')
+  await first.sees('Needs attention in dev')
 
   await hub.apply('prod')
   const project = '  ads: { variables: { b: x }, secrets: { api: { key: { generate: {} } } } }\n'
   await hub.put('plenum.yaml', hub.text().replace('a: x', 'a: x, fresh: x') + project).apply('dev')
-  for (const [role, count] of [
-    ['operator', 3],
-    ['read-sales', 1],
-  ] as const) {
-    const person = await inBoth({ dev: role, prod: role })
-    await expect.poll(textOf(person, 'Status of prod')).toMatch(new RegExp(`${count} (?:missing|not covered)`))
-    for (const panel of ['Issues', 'Missing entries'])
-      await expect.poll(textOf(person, panel)).toContain(`${panel} ${count}`)
-    await person.press('Entries')
-    await person.sees(`Issues ${count}`)
-    await expect.poll(() => person.page.getByRole('cell', { name: 'missing' }).count()).toBe(count)
-    await person.press('fresh')
-    await person.sees('Other environments')
-    await person.sees(/^missing$/)
-  }
+  const person = await inBoth({ dev: 'operator', prod: 'operator' })
+  await expect.poll(textOf(person, 'Status of prod')).toMatch(/3 (?:missing|not covered)/)
+  for (const panel of ['Issues', 'Missing entries']) await expect.poll(textOf(person, panel)).toContain(`${panel} 3`)
+  await person.press('Entries')
+  await person.sees('Issues 3')
+  await expect.poll(() => person.page.getByRole('cell', { name: 'missing' }).count()).toBe(3)
+  await person.press('fresh')
+  await person.sees('Other environments')
+  await person.sees(/^missing$/)
+
+  const teammate = await inBoth({ dev: 'read-sales', prod: 'read-sales' })
+  await teammate.sees('prod: entries added to or removed from plenum.yaml since the last apply.')
+  await expect.poll(textOf(teammate, 'Possibly missing')).toMatch(/fresh sales\s+Excluded or not yet applied in prod/)
+  expect(await teammate.page.innerText('main')).not.toMatch(/\bads\b/)
 })

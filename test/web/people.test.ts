@@ -10,10 +10,13 @@ import { takeBackup } from '../../src/features/backup/take.ts'
 import { changePerson, listPeople } from '../../src/features/people/people.ts'
 import type { ServedUi } from '../../src/features/ui/serve.ts'
 import { backupsOf } from '../support/backup.helper.ts'
+import { startBetween } from '../support/between.helper.ts'
 import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
 import { embeddedOnly, field, isEmbeddedRun } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { configureOidc, startOidcIssuer } from '../vault/oidc.helper.ts'
+import { SERVERS, signInAt } from './servers.helper.ts'
 import { AGREEING, CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
 
 useTeamsTarget()
@@ -42,9 +45,11 @@ async function as(...policies: string[]): Promise<Visitor> {
   return visit(`${ui.address}/ui/dev/people`, { token: await tokenWith(...policies) })
 }
 
+const wrappedIn = (link: string) => new URLSearchParams(new URL(link).hash.slice(1)).get('wrap') ?? ''
+
 /** Uses an invite link, and returns a token if its password works. */
 async function redeem(link: string): Promise<string | undefined> {
-  const wrapped = await request('POST', 'sys/wrapping/unwrap', {}, link.split('#wrap=')[1])
+  const wrapped = await request('POST', 'sys/wrapping/unwrap', {}, wrappedIn(link))
   const [name, password] = ['username', 'password'].map((key) => String(field(wrapped, 'data', key)))
   const login = await request('POST', `auth/${mount}/login/${name}`, { password }, '')
   return login.status === 200 ? String(field(login, 'auth', 'client_token')) : undefined
@@ -92,8 +97,8 @@ describe('on a shared Vault', () => {
     await admin.inspects('This link points at 127.0.0.1')
     await admin.sees('plenum login --invite -e dev')
     const link = await admin.page.evaluate<string>('navigator.clipboard.readText()')
-    const [page, secret = ''] = link.split('#wrap=')
-    expect([page, link]).toEqual([`${ui.address}/ui/dev/welcome`, await shownLink(admin)])
+    const secret = wrappedIn(link)
+    expect([link, link]).toEqual([`${ui.address}/ui/dev/welcome#wrap=${secret}&user=desk`, await shownLink(admin)])
     await admin.page.clock.fastForward(121_000)
     await admin.sees('The link is now hidden')
     const traces = await admin.page.evaluate<string>('location.href + JSON.stringify([sessionStorage, history.state])')
@@ -151,7 +156,7 @@ describe('on a shared Vault', () => {
     const first = [await invite(admin, 'by-page'), (await command('by-command', REVIEWER)).link?.url.reveal() ?? '']
     await expectEqual(`"${mount}-review"`)
     for (const link of first) {
-      const found = await request('POST', 'sys/wrapping/lookup', { token: link.split('#wrap=')[1] })
+      const found = await request('POST', 'sys/wrapping/lookup', { token: wrappedIn(link) })
       expect(field(found, 'data', 'creation_ttl')).toBe(86_400)
     }
 
@@ -181,19 +186,27 @@ describe('on a shared Vault', () => {
     expect(await isValid(session)).toBe(false)
   })
 
-  it('shows which steps of a removal are done when Vault fails, and finishes the rest', async () => {
+  it('says that a removal failed halfway, and finishes the rest', async () => {
     await command('halfway', REVIEWER)
-    const admin = await as('operator')
+    let isFailing = false
+    const between = await startBetween(
+      hub.target.address,
+      () => {},
+      (method, url) => (isFailing && method === 'DELETE' && url.endsWith('-person-halfway') ? 400 : undefined),
+    )
+    onTestFinished(async () => {
+      hub.declare({ vault: {} })
+      await between.close()
+    })
+    const { address } = await serve(hub.declare({ vault: { address: between.address } }).open())
+    const admin = await signInAt('hosted', await visit(`${address}/ui/dev/people`), await tokenWith('operator'))
     await admin.press('Remove halfway', 'Review')
     await admin.sees('Remove the user halfway')
-    const failing = (url: URL) => url.pathname.endsWith('-person-halfway') || url.pathname.endsWith('revocation-log')
-    await admin.page.route(failing, (route) => route.fulfill({ status: 503, json: { errors: ['Vault is sealed'] } }))
+    isFailing = true
     await admin.press('Remove')
     await admin.inspects('plenum people remove halfway -e dev')
-    await admin.sees('Remove the user halfwayDone')
-    await admin.sees('-person-halfwayNot confirmed')
-    await admin.sees('The removal could not be recorded in the revocation log')
-    await admin.page.unroute(failing)
+    expect((await request('GET', `auth/${mount}/users/halfway`)).status).toBe(404)
+    isFailing = false
     await admin.press('Review remaining steps', 'Remove')
     await admin.sees('halfway was removed')
     expect((await request('GET', `sys/policies/acl/${mount}-person-halfway`)).status).toBe(404)
@@ -235,7 +248,7 @@ describe('on a shared Vault', () => {
     await person.press('Review')
     await person.inspects(`attach these policies to the existing user or group: ${mount}-review-trading`)
     await person.sees('plenum people add newcomer --role review --project trading --valid 24h -e dev')
-    expect(person.requests.filter((one) => one.startsWith('POST /v1/auth/'))).toEqual([])
+    expect((await request('GET', `auth/${mount}/users/newcomer`)).status).toBe(404)
   })
 
   it('leaves the removal of a cluster administrator to the command', async () => {
@@ -245,7 +258,7 @@ describe('on a shared Vault', () => {
     await admin.press('Remove boss', 'Review')
     await admin.sees('boss is a cluster administrator')
     await admin.sees('plenum people remove boss -e dev')
-    expect(admin.requests.filter((one) => one.startsWith('DELETE'))).toEqual([])
+    expect((await request('GET', 'auth/userpass/users/boss')).status).toBe(200)
   })
 
   it('changes a group, or shows the command', async ({ skip }) => {
@@ -272,6 +285,138 @@ describe('on a shared Vault', () => {
     await admin.inspects("<i>desk's</i> SSO groupreview trading")
     await admin.press("Remove <i>desk's</i>", 'Review', 'Remove', 'Close')
     expect((await listPeople(hub.open(), AGREEING)).holders.filter(({ kind }) => kind === 'group')).toEqual([])
+  })
+})
+
+describe.for(SERVERS)('on a %s server', (server) => {
+  const operator = async (path = 'dev/people') =>
+    signInAt(server, await visit(`${ui.address}/ui/${path}`), await tokenWith('operator'))
+  const linkFor = async (name: string, change = REVIEWER) =>
+    (await changePerson(hub.open(), name, change, { ...AGREEING, url: ui.address })).link?.url.reveal() ?? ''
+
+  async function setPassword(person: Visitor): Promise<void> {
+    await person.type('New password', PASSWORD)
+    await person.enter('Confirm password', PASSWORD)
+  }
+
+  function run(words: string, input?: string) {
+    const env = { ...process.env, HOME: hub.folder }
+    return runPlenum([...words.split(' '), '--trust'], { cwd: hub.folder, env, input })
+  }
+
+  beforeAll(async () => {
+    const projects = `
+trading:
+  connections: { feed: { external: true } }
+analytics:
+  connections: { warehouse: { conn_type: postgres, host: warehouse, password: { generate: {} } } }`
+    hub = new TeamsHub().declare({ projects })
+    await hub.apply()
+    const extra = JSON.stringify({ api_key: `${CANARY}-Qx7vTz91LmPw` })
+    await hub.write('connections/trading/feed', { conn_type: 'http', extra, password: `${CANARY}-first` })
+    ui = await serve((await hub.up()).open())
+    mount = `plenum-${hub.name}`
+  })
+
+  it('shows what a removed person could read on Overview, until all of those secrets are replaced', async () => {
+    await command('leaver', { kind: 'add', role: 'read', projects: ['trading'] })
+    const admin = await operator()
+    await admin.press('Remove leaver', 'Review', 'Remove')
+    await admin.sees('leaver was removed')
+    await admin.press('Close', 'Overview')
+    const card = admin.page.getByRole('region', { name: 'Status of dev' })
+    const expectExposed = async (inStatus: string | undefined, onPage = inStatus) => {
+      await admin.page.reload()
+      await card.getByText(/^Checked /).waitFor()
+      const exposed = (text: string | null) =>
+        /person:leaver could read the secrets of (feed(?: \(.+?\))?)/.exec(text ?? '')?.[1]
+      const found = [(await run('status')).stdout, await card.textContent()]
+      expect(found.map(exposed)).toEqual([inStatus, onPage])
+    }
+    const set = async (name: string, value: string) =>
+      expect(await run(`set feed ${name} --yes`, value)).toMatchObject({ status: 0 })
+    // The page reads no value while the entry is unchanged, and so names no field.
+    await expectExposed('feed (extra.api_key, password)', 'feed')
+    await admin.inspects('Needs attention in dev')
+
+    await admin.page.goto(`${ui.address}/ui/dev/connections/feed`)
+    await admin.type('Description', 'The price feed')
+    await admin.key('Control+Enter')
+    await admin.save(2)
+    await admin.press('Overview')
+    await expectExposed('feed (extra.api_key, password)')
+    await set('password', `${CANARY}-Hn4kRb62JdYs`)
+    await expectExposed('feed (extra.api_key)')
+    await set('extra.api_key', `${CANARY}-Wc8pGe35XaUf`)
+    await expectExposed(undefined)
+    expect(await card.textContent()).not.toContain('leaver')
+  })
+
+  it('takes edit in one project away from someone who is changed to review in all', async () => {
+    await command('mover', { kind: 'add', role: 'edit', projects: ['trading'] })
+    const admin = await operator()
+    await admin.press('Change roles of mover')
+    await chooseRole(admin, 'review')
+    await admin.choose('All projects, including future ones')
+    await admin.press('Review')
+    await admin.sees('Revoke from mover: edit in trading')
+    await admin.press('Change roles', 'Close')
+    await admin.sees('mover Personreview all projectsNot signed in')
+    const policies = field(await request('GET', `auth/${mount}/users/mover`), 'data', 'token_policies')
+    expect(policies).toEqual([`${mount}-person-mover`, `${mount}-review`])
+  })
+
+  it('unlocks an account with a new link', async () => {
+    await command('locked', REVIEWER)
+    await request('POST', `auth/${mount}/users/locked/password`, { password: PASSWORD })
+    const login = async (password: string) =>
+      (await request('POST', `auth/${mount}/login/locked`, { password }, '')).status
+    for (const guess of 'abcde') await login(guess)
+    expect(await login(PASSWORD)).toBe(403)
+    const admin = await operator()
+    await admin.press('New link for locked', 'Review', 'Create link')
+    const person = await visit(await shownLink(admin))
+    await setPassword(person)
+    await person.field('Confirm password').waitFor({ state: 'detached' })
+    expect(await login(PASSWORD)).toBe(200)
+  })
+
+  it('says that a replaced link is no longer valid', async () => {
+    const first = await linkFor('twice')
+    const admin = await operator()
+    await admin.press('New link for twice', 'Review', 'Create link')
+    const second = await shownLink(admin)
+    const person = await visit(first)
+    await setPassword(person)
+    await person.sees('This link is no longer valid: a newer link has replaced it')
+    expect(await person.page.getByRole('button', { name: 'Sign out' }).count()).toBe(0)
+    await person.page.goto('about:blank')
+    await person.page.goto(second)
+    await setPassword(person)
+    await person.field('Confirm password').waitFor({ state: 'detached' })
+  })
+
+  it('names the account in an invitation, which survives a reload', async () => {
+    const person = await visit(await invite(await operator(), 'Ada.L'))
+    await person.field('Username').waitFor()
+    await person.page.reload()
+    await person.inspects('Choose a password')
+    const name = person.field('Username')
+    expect([await name.inputValue(), await name.getAttribute('autocomplete')]).toEqual(['ada.l', 'username'])
+    expect(person.page.url()).toBe(`${ui.address}/ui/dev/welcome`)
+    await setPassword(person)
+    await person.field('Confirm password').waitFor({ state: 'detached' })
+    expect(await person.page.evaluate(`sessionStorage.getItem('plenum-invite')`)).toBeNull()
+  })
+
+  it('marks a revoked person, and gives them no new link', async () => {
+    await command('suspect', REVIEWER)
+    expect(await run('revoke person:suspect --yes')).toMatchObject({ status: 0 })
+    const admin = await operator()
+    await admin.inspects('suspect revoked')
+    expect(await admin.page.getByText('revoked', { exact: true }).count()).toBe(1)
+    await admin.press('New link for suspect', 'Review')
+    await admin.sees('The access of suspect is revoked')
   })
 })
 
@@ -310,7 +455,7 @@ embeddedOnly(() => {
     const admin = await visit((await (await serve(open())).handOver())?.link.reveal() ?? '')
     vi.stubEnv('VAULT_TOKEN', undefined)
     await admin.press('People', 'Remove leaver', 'Review', 'Remove')
-    await admin.sees('plenum backup -e dev')
+    await admin.sees('run plenum backup to add it to the revocation log')
     await admin.press('Close')
     await admin.sees('chief you')
     await invite(admin, 'guest')

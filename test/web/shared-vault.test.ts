@@ -6,6 +6,7 @@ import { openHub, silent } from '../../src/api/index.ts'
 import { newPlace, usePlaces } from '../support/hub-place.helper.ts'
 import { SharedVaultHub } from '../support/shared-vault.helper.ts'
 import { openTarget } from '../support/target.helper.ts'
+import { SERVERS, signInAt } from './servers.helper.ts'
 import { serve, useBrowser, visit } from './visitor.helper.ts'
 
 useBrowser()
@@ -43,12 +44,15 @@ it.each([
   await ada.sees(`plenum-${name}-airflow`)
 })
 
-it("does not show production's entries under the name of an environment that lacks its prefix", async () => {
+it.for(SERVERS)("does not show production's entries in an environment that lacks its prefix (%s)", async (server) => {
   const file = join(newPlace().hub, 'plenum.yaml')
   writeFileSync(file, readFileSync(join(hub.place.hub, 'plenum.yaml'), 'utf8').replace(/(?:, )?prefix: staging/, ''))
   const processEnv = { HOME: hub.place.home, XDG_CONFIG_HOME: `${hub.place.home}/config` }
   const ui = await serve(openHub({ hub: file, environment: 'staging', processEnv }, silent, 'unchecked'))
-  const visitor = await visit(`${ui.address}/ui/?env=staging`, { token: hub.vault.token })
-  await visitor.sees('This Vault belongs to prod, not staging')
-  expect(visitor.requests.filter((one) => one.includes('/connections/'))).toEqual([])
+  const visitor = await signInAt(server, await visit(`${ui.address}/ui/?env=staging`), hub.vault.token)
+  await visitor.sees('belongs to environment prod, not staging')
+  await visitor.sees('No entries were checked.')
+  await visitor.press('Entries')
+  await visitor.sees('belongs to environment prod, not staging')
+  expect(await visitor.page.content()).not.toContain('ledger')
 })

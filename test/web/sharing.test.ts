@@ -1,10 +1,13 @@
 /** Shared entries in the web UI, as seen by their owners and by the teams that they are shared with. */
 import { expect, it } from 'vitest'
+import { inSession } from '../../src/core/entries/find.ts'
+import { publishIndexes } from '../../src/features/publish/publish.ts'
 import type { ServedUi } from '../../src/features/ui/serve.ts'
+import { indexPath } from '../../src/hub/formats/entry-index.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
-import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+import { AGREEING, CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
 
 useTeamsTarget()
 useBrowser()
@@ -46,7 +49,6 @@ it.for(['together', 'apart'])('shows a team the entries shared with it, read-onl
     ['http', 'logs'],
   )
   expect(await person.field('Select logs').isDisabled()).toBe(true)
-  expect(person.requests.filter((one) => /\/(?:logs|prices|limit|region) /.test(one))).toEqual([])
   for (const id of ['logs', 'limit']) {
     await person.press('Entries', id)
     await person.inspects(/Read-only: trading shares this \w+ with analytics/)
@@ -69,53 +71,54 @@ it('reports a copy that missed a change, and none after a normal write', async (
   await person.press('Issues 0', 'All 9')
   expect(await tagged(person)).toEqual(['logs', 'prices', 'limit', 'region'])
 
-  // Write the same value again. Apply then has no copy to update, but must still clear the issue.
+  const publish = () => inSession(hub.open(), AGREEING, 'change', publishIndexes)
   await hub.write('variables/trading/limit', { value: 'first' })
-  const stale = 'The copy shared with analytics in dev did not receive an update'
-  await person.press('Refresh', 'Issues 1')
+  await publish()
+  await open(person, 'entries')
+  await person.sees('Issues 0')
+
+  await hub.write('variables/trading/limit', { value: 'outside' })
+  await open(person, 'dev/look-up/variable/limit?project=analytics')
+  await person.press('Look up')
+  await person.inspects('reads a value for value that differs from the shared entry')
+  await publish()
+  const stale = 'The copy shared with analytics was out of date at the last check'
+  await person.press('Entries', 'Issues 1')
   await person.inspects(stale)
   await person.press('Overview')
   await person.sees(stale)
-  await open(person, 'dev/look-up/variable/limit?project=analytics')
-  await person.inspects(stale)
   await open(person, 'dev/variables/limit?project=trading')
   await person.inspects(stale)
   await plenum('apply', '--yes')
   await open(person, 'entries')
-  await person.press('Refresh', 'Issues 0')
-
-  // A later edit is written to the copy, but it may not include the change that the copy missed.
-  await hub.write('variables/trading/limit', { value: 'outside' })
-  await open(person, 'dev/variables/limit?project=trading')
-  await person.type('value', 'second')
-  await person.key('Control+Enter')
-  await person.save(5)
-  await person.sees(stale)
-  await plenum('apply', '--yes')
+  await person.sees('Issues 0')
 
   await hub.write('variables/shared/region', { value: 'south' })
   await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/analytics/prices`)
+  await publish()
   const owner = await as('review-trading')
-  await owner.press('Refresh', 'Issues 2')
-  await owner.sees('The copy shared with all teams in dev was changed outside Plenum')
-  await owner.sees('The copy shared with analytics in dev is missing')
+  await owner.press('Issues 2')
+  await owner.sees('The copy shared with all teams was out of date')
+  await owner.sees('The copy shared with analytics was out of date')
   await plenum('apply', '--yes', '--overwrite')
   expect(await hub.problems()).toEqual([])
 })
 
 it('rejects the id of a shared entry, and explains how to resolve an existing conflict', async () => {
   const person = await as('edit-analytics', 'dev/look-up/connection/logs')
-  await person.inspects('trading shares it with analytics')
+  await person.inspects('connections/shared/logs: 200')
   expect(await person.page.locator('.steps .failed').or(person.page.getByText('Add this')).count()).toBe(0)
   await person.press('Entries', 'New entry')
-  await person.enter('Name', 'logs')
-  await person.sees('trading already shares a connection with this id')
-  await person.press('Cancel')
+  await person.type('Name', 'logs')
+  await person.enter('URI or JSON', 'ftp://elsewhere')
+  await person.sees('This name already exists')
+  await open(person, 'entries')
+  expect(await hub.read('connections/analytics/logs')).toBe(404)
 
   await hub.write('connections/analytics/logs', { conn_type: 'ftp' })
   expect(await plenum('declare', 'connection:logs', '--yes')).toContain('is already declared in project trading')
   expect(await hub.problems()).toEqual([expect.stringContaining("the role's team has its own entry")])
-  const conflict = 'this entry has the same id as the connection that trading shares with analytics'
+  const conflict = 'It hides the connection that trading shares'
   await (await as('review', 'overview')).sees(conflict)
   await person.press('Refresh', 'Issues 1')
   await person.sees(conflict)
@@ -123,6 +126,25 @@ it('rejects the id of a shared entry, and explains how to resolve an existing co
   await person.inspects(conflict)
   await person.press('Delete', 'Delete version 1')
   await person.sees('Read-only: trading shares')
+  await open(person, 'entries')
+  await expect.poll(() => tagged(person)).toContain('logs')
   expect(await hub.plan()).toMatchObject({ changes: [], blocked: [] })
   expect(await hub.problems()).toEqual([])
+})
+
+it("takes from a team's index only the shared entries that are in that team's own folders", async () => {
+  const path = `${hub.name}/data/${indexPath(hub.name, 'analytics')}`
+  const index = JSON.parse(String(field(await hub.target.request('GET', path), 'data', 'data', 'json')))
+  const forged = ['trading/broker', 'analytics/../trading/broker'].map((place) => ({
+    ...index.shared[0],
+    kind: 'connection',
+    id: place.replace(/^\w+\//, ''),
+    path: `airflow/connections/${place}`,
+  }))
+  const json = JSON.stringify({ ...index, shared: [...index.shared, ...forged] })
+  await hub.target.request('POST', path, { body: { data: { json } } })
+  const person = await as('edit-analytics')
+  await person.sees('Versions as of')
+  expect(await tagged(person)).toEqual(['logs', 'prices', 'limit', 'region'])
+  expect(await person.page.content()).not.toContain('broker')
 })
