@@ -184,7 +184,7 @@ describe('the queue', () => {
   })
 })
 
-describe('a list of more than 250 entries', () => {
+describe('a list of more than 100 entries', () => {
   const SIZES = [260, 300]
   const large: VisitedHub[] = []
   beforeAll(async () => {
