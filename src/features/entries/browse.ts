@@ -21,8 +21,8 @@ import { plenum } from '../../base/findings/command-line.ts'
 export interface BrowsedEntry {
   readonly entry: Entry
   readonly summary: EntrySummary
-  /** Whether the problem in `summary` means that a task does not get the entry's value. */
-  readonly isBroken: boolean
+  /** Set if a task does not get the entry's value. */
+  readonly fault: 'invalid' | 'stale copy' | undefined
   /** The type, host and port of a connection's newest version, if they were recorded. */
   readonly connection: ConnectionSummary | undefined
   readonly row: IndexRow | undefined
@@ -71,7 +71,7 @@ export function withPublished(hub: Hub, { entry, summary, loss }: Summarized, { 
   return {
     entry,
     summary: { ...summary, problem: summary.problem ?? (ofCopy || null) },
-    isBroken: loss !== undefined || stale !== undefined,
+    fault: loss !== undefined ? 'invalid' : stale === undefined ? undefined : 'stale copy',
     connection:
       entry.kind === 'connection' && newest
         ? (readSummaryRecord(marks, { version: newest.version, at: newest.createdAt }) ?? indexed?.connection)

@@ -89,12 +89,12 @@ export function describeEntry(hub: Hub, browsed: BrowsedEntry, now: number): Lis
   }
 }
 
-function issueOf({ entry, summary: { problem }, isBroken, row }: BrowsedEntry): Issue | undefined {
+function issueOf({ entry, summary: { problem }, fault, row }: BrowsedEntry): Issue | undefined {
   const { declared, stored } = entry
   if (problem === null) return undefined
   if (isLive(stored)) {
     const isDrift = declared?.external === false && !isInSync(stored)
-    return { tone: isBroken ? 'bad' : 'warn', label: isBroken ? 'invalid' : isDrift ? 'drift' : 'issue', text: problem }
+    return { tone: fault ? 'bad' : 'warn', label: fault ?? (isDrift ? 'drift' : 'issue'), text: problem }
   }
   const label = stored === undefined ? 'missing' : 'deleted'
   if (declared !== undefined) return { tone: 'warn', label, text: `declared, but ${problem}` }
