@@ -178,10 +178,10 @@ it('serves the web UI for its own environment and address, and answers probes at
   const host = 'plenum.example.com'
   expect([
     await get(pod.spec.containers[0].readinessProbe.httpGet.path),
-    await get('/v1/sys/health', { host, origin: `https://${host}` }),
-    await get('/v1/sys/health', { host, origin: `http://${host}` }),
-    await get('/v1/sys/health', { 'x-forwarded-host': host }),
-    await get('/env/dev/v1/sys/health', { host }),
+    await get('/v1/sys/internal/ui/mounts', { host, origin: `https://${host}` }),
+    await get('/v1/sys/internal/ui/mounts', { host, origin: `http://${host}` }),
+    await get('/v1/sys/internal/ui/mounts', { 'x-forwarded-host': host }),
+    await get('/env/dev/v1/sys/internal/ui/mounts', { host }),
   ]).toEqual([200, 200, 403, 403, 404])
   expect((await plenum('people add ada --role read --project shop --yes')).stdout).toContain(`https://${host}/ui/prod`)
 })

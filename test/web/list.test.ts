@@ -7,8 +7,7 @@ import { changeListPath, type EntryIndex, indexPath, type RotationState } from '
 import { type Between, startBetween } from '../support/between.helper.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
-import { SERVERS, type Server, signInAt } from './servers.helper.ts'
-import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+import { CANARY, serve, useBrowser, visit, type Visitor, SERVERS, type Server, signInAt } from './visitor.helper.ts'
 
 useTeamsTarget()
 useBrowser()

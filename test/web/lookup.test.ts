@@ -9,8 +9,17 @@ import { foldersOf, newPlace, plenum, UP, usePlaces } from '../support/hub-place
 import { tokenOf } from '../support/people.helper.ts'
 import { embeddedOnly } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
-import { SERVERS, signInAt, useServer } from './servers.helper.ts'
-import { AGREEING, CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+import {
+  AGREEING,
+  CANARY,
+  serve,
+  useBrowser,
+  visit,
+  type Visitor,
+  SERVERS,
+  signInAt,
+  useServer,
+} from './visitor.helper.ts'
 
 useTeamsTarget()
 useBrowser()

@@ -6,8 +6,7 @@ import { heartbeatPath } from '../../src/hub/formats/heartbeat-format.ts'
 import { section, statusPath, statusText } from '../../src/hub/formats/status-format.ts'
 import { createChildToken } from '../../src/vault/index.ts'
 import { clientOf, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
-import { SERVERS, type Server, signInAt } from './servers.helper.ts'
-import { CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+import { CANARY, serve, useBrowser, visit, type Visitor, SERVERS, type Server, signInAt } from './visitor.helper.ts'
 
 useTwoVaults()
 useBrowser()

@@ -16,8 +16,7 @@ import { runPlenum } from '../support/plenum.helper.ts'
 import { embeddedOnly, field, isEmbeddedRun } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
 import { configureOidc, startOidcIssuer } from '../vault/oidc.helper.ts'
-import { SERVERS, signInAt } from './servers.helper.ts'
-import { AGREEING, CANARY, serve, useBrowser, visit, type Visitor } from './visitor.helper.ts'
+import { AGREEING, CANARY, serve, useBrowser, visit, type Visitor, SERVERS, signInAt } from './visitor.helper.ts'
 
 useTeamsTarget()
 useBrowser()

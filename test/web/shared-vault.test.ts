@@ -6,8 +6,7 @@ import { openHub, silent } from '../../src/api/index.ts'
 import { newPlace, usePlaces } from '../support/hub-place.helper.ts'
 import { SharedVaultHub } from '../support/shared-vault.helper.ts'
 import { openTarget } from '../support/target.helper.ts'
-import { SERVERS, signInAt } from './servers.helper.ts'
-import { serve, useBrowser, visit } from './visitor.helper.ts'
+import { serve, useBrowser, visit, SERVERS, signInAt } from './visitor.helper.ts'
 
 useBrowser()
 usePlaces()

@@ -46,26 +46,34 @@ export const SERVERS = ['local', 'hosted'] as const
 
 export type Server = (typeof SERVERS)[number]
 
+/** A request that a proxy forwarded gets no checkout, as on a server that was started with `--url`. */
+export function useServer(server: Server, { page }: Visitor): Promise<void> {
+  return page.setExtraHTTPHeaders(server === 'hosted' ? { via: '1.1 proxy' } : {})
+}
+
+export async function signInAt(server: Server, person: Visitor, token: string): Promise<Visitor> {
+  await useServer(server, person)
+  await person.signIn(token)
+  return person
+}
+
 interface VisitOptions {
   readonly token?: string
   /** The only other origin that the tab may visit. */
   readonly issuer?: string
-  /** With `hosted`, requests look as if a proxy had forwarded them, so they get no checkout. Default `local`. */
   readonly server?: Server
 }
 
 /** Opens `address` in a new browser context. */
-export async function visit(address: string, { token, issuer, server }: VisitOptions = {}): Promise<Visitor> {
-  const context = await browser.newContext({
-    permissions: ['clipboard-read', 'clipboard-write'],
-    extraHTTPHeaders: server === 'hosted' ? { via: '1.1 proxy' } : {},
-  })
+export async function visit(address: string, { token, issuer, server = 'local' }: VisitOptions = {}): Promise<Visitor> {
+  const context = await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })
   context.setDefaultTimeout(60_000)
   await context.addInitScript(
     `addEventListener('securitypolicyviolation', (event) => console.error('violates ' + event.violatedDirective))`,
   )
   const visitor = new Visitor(await context.newPage(), new URL(address).origin, issuer)
   visitors.push(visitor)
+  await useServer(server, visitor)
   await visitor.page.goto(address)
   if (token !== undefined) await visitor.signIn(token)
   return visitor
