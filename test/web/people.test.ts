@@ -322,7 +322,8 @@ analytics:
     const admin = await operator()
     await admin.press('Remove leaver', 'Review', 'Remove')
     await admin.sees('leaver was removed')
-    await admin.press('Close', 'Overview')
+    await admin.sees('leaver may still know the secrets')
+    await admin.page.getByRole('dialog').getByRole('link', { name: 'Overview' }).press('Enter')
     const card = admin.page.getByRole('region', { name: 'Status of dev' })
     const expectExposed = async (inStatus: string | undefined, onPage = inStatus) => {
       await admin.page.reload()

@@ -129,7 +129,7 @@ export function changeLine(batch: Batch) {
   const [entry] = batch
   const { env, action, at, by, via, fields } = entry
   const entries = entriesOf(batch)
-  const verb = batch.every((one) => one.action === action) ? action : 'updated'
+  const verb = [...new Set(batch.toReversed().map((one) => one.action))].join(' or ')
   return (
     <>
       <div>

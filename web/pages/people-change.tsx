@@ -4,6 +4,7 @@ import { isLoopbackHost } from '../../src/base/text/index.ts'
 import type { ApiReply } from '../../src/features/ui/actions.ts'
 import type { Warning } from '../../src/features/ui/routes/action.ts'
 import type { GrantRequest, GrantResult, Grantee, PeopleScreen } from '../../src/features/ui/routes/people.ts'
+import { addressOf } from '../address.ts'
 import { capitalized, messageOf } from '../format.ts'
 import { commandOf } from '../model/people.ts'
 import { Button, Form } from '../parts/controls.tsx'
@@ -147,6 +148,12 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
             <p role="status">
               {action === 'remove' ? `${name} was removed.` : `The roles of ${name} were changed.`}{' '}
               {stage.result.sessions === 'ended' && 'Their sessions have ended.'}
+            </p>
+          )}
+          {stage.result.leavesExposure && (
+            <p class="warn">
+              {name} may still know the secrets that they could read. <a href={addressOf('overview')}>Overview</a> lists
+              those to replace.
             </p>
           )}
           {stage.warnings.map((warning) => (

@@ -1,5 +1,5 @@
 /** Says that a changed value reaches an environment variable or an option only after a restart. Pure. */
-import type { DeclaredEntry } from '../../hub/index.ts'
+import type { DeclaredEntry, Hub } from '../../hub/index.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
@@ -17,14 +17,19 @@ export function envVarsOf(declared: DeclaredEntry | undefined, fields: readonly 
   return declared?.envVars?.flatMap(({ name, field }) => (carries(field, fields) ? name : [])) ?? []
 }
 
+/** Returns the names under `airflow.options` that Airflow reads from the entry's `value` field. */
+export function optionsOf(hub: Hub, declared: DeclaredEntry | undefined): string[] {
+  if (declared?.kind !== 'secret') return []
+  return [...hub.airflow.options].flatMap(([option, id]) => (id === declared.id ? option : []))
+}
+
 export function restartNotes(
   open: OpenHub,
   declared: DeclaredEntry | undefined,
   fields: readonly string[],
   change: 'added' | 'changed' | 'removed' = 'changed',
 ): string[] {
-  const isValue = declared?.kind === 'secret' && fields.includes('value')
-  const options = [...open.hub.airflow.options].flatMap(([option, id]) => (isValue && id === declared.id ? option : []))
+  const options = fields.includes('value') ? optionsOf(open.hub, declared) : []
   const changed = declared?.envVars?.filter(({ field }) => carries(field, fields)) ?? []
   const variables = changed.filter(isForAirflow).map(({ name }) => name)
   const isInPods = open.target.airflowLocation?.kubernetes !== undefined

@@ -34,7 +34,8 @@ export async function checkContainers(context: CheckContext): Promise<Outcome> {
   const findings = await Promise.all([
     ...running.map((one) => checkEnvironment(session, one)),
     ...started.map((env) => checkValues(context, env, running)),
-    context.comparesValues === true ? startedBeforeChange(context, running) : [],
+    // Only `status` sets `comparesValues`. This check reads no value, so it also runs where that is false.
+    context.comparesValues !== undefined ? startedBeforeChange(context, running) : [],
   ])
   // `verify` and `why` set `readsValues`, and ask Airflow instead.
   if (context.readsValues === undefined) findings.push(checkOptions(session, running))

@@ -3,6 +3,19 @@ import { changeRecord } from '../../hub/formats/change-records.ts'
 import { startedBeforeChange } from './started-before.ts'
 
 const [STARTED, COPIED] = [2000, 3000]
+const scheduler = {
+  service: 'scheduler',
+  entrypoint: '',
+  command: 'airflow scheduler',
+  isAirflowImage: true,
+  startedAt: STARTED,
+  variables: new Map(),
+  mounts: [],
+}
+const session = {
+  endpoint: { kind: 'service' },
+  hub: { airflow: { options: new Map([['core.fernet_key', 'keys/fernet']]) } },
+}
 
 it.each([
   ['upgrade', 1000, 0],
@@ -16,15 +29,19 @@ it.each([
       customMetadata: changeRecord({ action: 'write', version: 2, at: COPIED }, { via }, ['TIDE_KEY'], { at }),
     },
   }
-  const context = { session: { endpoint: { kind: 'service' } }, states: async () => ({ live: [entry] }) }
-  const scheduler = {
-    service: 'scheduler',
-    entrypoint: '',
-    command: 'airflow scheduler',
-    isAirflowImage: true,
-    startedAt: STARTED,
-    variables: new Map(),
-    mounts: [],
-  }
+  const context = { session, states: async () => ({ live: [entry] }) }
   expect(await startedBeforeChange(context, [scheduler])).toHaveLength(count)
+})
+
+it.each([
+  [1, 3000, []],
+  [2, 1000, []],
+  [2, 3000, ['Airflow started before core.fernet_key changed']],
+])("version %d of an option's entry, written at %d, gives %j", async (version, createdAt, messages) => {
+  const entry = {
+    declared: { kind: 'secret', id: 'keys/fernet' },
+    stored: { versions: [{ version, createdAt }], customMetadata: {} },
+  }
+  const found = await startedBeforeChange({ session, states: async () => ({ live: [entry] }) }, [scheduler])
+  expect(found.map(({ message }) => message)).toEqual(messages)
 })

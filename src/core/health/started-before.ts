@@ -1,4 +1,4 @@
-/** Finds the Airflow containers that started before a developer changed one of their environment variables. */
+/** Finds the Airflow containers that started before a developer changed one of their environment variables or options. */
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { SKIP_VARIABLE } from '../../airflow/env-vars.ts'
@@ -17,7 +17,8 @@ import type { CheckContext } from './context.ts'
 import { type Finding, problem } from './outcome.ts'
 import { namesAddedSince } from '../apply/env-var-lists.ts'
 import { envVarListPath } from '../../hub/access/env-var-rules.ts'
-import { centralReader } from '../../hub/index.ts'
+import { optionsOf } from '../entries/restart-notes.ts'
+import { centralReader, type Hub } from '../../hub/index.ts'
 import { ifDenied } from './denied.ts'
 
 /** Only `plenum verify` sees what a process has. This compares times, so it needs a Vault with the same clock. */
@@ -26,7 +27,7 @@ export async function startedBeforeChange(
   running: readonly InspectedContainer[],
 ): Promise<Finding[]> {
   if (session.endpoint.kind === 'remote') return []
-  const changes = (await states()).live.flatMap(changesOf)
+  const changes = (await states()).live.flatMap((entry) => changesOf(session.hub, entry))
   const behind = []
   for (const container of running.filter((one) => componentOf(one) !== undefined)) {
     const { service, startedAt, variables } = container
@@ -61,15 +62,18 @@ async function addedNames(
 }
 
 /** The first version does not count if `up` wrote it: Airflow's containers wait for that. */
-function changesOf({ declared, stored }: Entry): { readonly name: string; readonly at: number }[] {
-  const listed = declared?.envVars?.filter(isForAirflow) ?? []
-  if (stored === undefined || listed.length === 0) return []
+function changesOf(hub: Hub, { declared, stored }: Entry): { readonly name: string; readonly at: number }[] {
+  const variables = declared?.envVars?.filter(isForAirflow) ?? []
+  const options = optionsOf(hub, declared).map((name) => ({ name, field: 'value' }))
+  if (stored === undefined || variables.length + options.length === 0) return []
   return stored.versions.flatMap((one) => {
     const own = { at: one.createdAt, trace: traceOfWrite(stored, one) }
     // `upgrade` copies a store, which changes no value.
     const { at, trace } = own.trace.record?.via === 'upgrade' ? firstWrite(stored, one) : own
     const { record } = trace
     if (one.version === 1 && record?.via === 'up') return []
+    // An option's first version is usually the value that Airflow had before.
+    const listed = one.version === 1 ? variables : [...variables, ...options]
     return listed.flatMap(({ name, field }) => (mayHaveChanged(record, field) ? { name, at } : []))
   })
 }

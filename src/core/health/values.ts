@@ -69,10 +69,8 @@ export async function checkValues(context: CheckContext): Promise<Outcome> {
     ({ kind, path, declared, stored }) =>
       kind !== 'secret' && declared !== undefined && !values.has(path) && (declared.external || !isInSync(stored)),
   )
-  if (unread > 0)
-    findings.push(
-      notChecked(`whether Airflow can parse ${plural(unread, 'entry', 'entries')}`, `run ${plenum('verify')}`),
-    )
+  const hint = `run ${plenum(session.visitor === undefined ? 'verify' : 'status')}`
+  if (unread > 0) findings.push(notChecked(`whether Airflow can parse ${plural(unread, 'entry', 'entries')}`, hint))
   return { findings }
 }
 

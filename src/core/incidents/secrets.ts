@@ -30,6 +30,9 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
   return [...fields].flatMap(([field, value]): FieldSecret[] => {
     const text = textOf(value).reveal()
     if (isEmpty(text) || field === 'description') return []
+    // Airflow decrypts with every key in the list, so an old one that stays in it is still in use.
+    if (declared?.isFernetKey === true && field === 'value')
+      return [...new Set([text, ...text.split(',')])].map((key) => ({ field, value: sensitive(key) }))
     const name = kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
     const inside = innerSecrets(name, text)
     if (inside.length > 0) return inside.map((one) => ({ field, value: sensitive(one), isInner: true }))

@@ -30,9 +30,11 @@ export function declareAdded(
       declared: undefined,
       stored: await readSecretVersions(client, mount, one.path, signal),
     }))
-    const result = await declareIn(session, entries, async () => options.isDryRun !== true)
-    if (!entries.some(isEnvVarEntry)) return result
-    const unfinished = result.status === 'saved' && (await mayServe(session)) ? await serveAdded(session) : []
+    const hasVariables = entries.some(isEnvVarEntry)
+    const updatesPolicies = hasVariables && (await mayServe(session))
+    const result = await declareIn(session, entries, async () => options.isDryRun !== true, { updatesPolicies })
+    if (!hasVariables) return result
+    const unfinished = result.status === 'saved' && updatesPolicies ? await serveAdded(session) : []
     return { ...result, notes: [...result.notes, ...unfinished, 'restart Airflow, so that it gets the new variables'] }
   })
 }

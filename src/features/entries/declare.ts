@@ -117,6 +117,7 @@ export async function declareIn(
   session: Session,
   all: readonly (Entry & { readonly isSetting?: boolean | undefined })[],
   approve: DeclareOptions['approve'],
+  { updatesPolicies = false }: { readonly updatesPolicies?: boolean } = {},
 ): Promise<EntriesDeclared> {
   const entries = all.filter(({ declared }) => declared === undefined).map((entry) => withProject(session, entry))
   const edits = new FileEdits(session)
@@ -133,7 +134,7 @@ export async function declareIn(
       `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is outside the folders of project ${misplaced.project}`,
       { hint: `choose the project that owns this path, or run ${plenum('apply')} first` },
     )
-  const notes = policyNotes(session, edits)
+  const notes = updatesPolicies ? [] : policyNotes(session, edits)
   const updated: DeclaredEntry[] = []
   for (const entry of all) {
     const declaration = declarationIn(declared, entry)

@@ -119,7 +119,7 @@ function uncheckedNeeds(index: WholeIndex | undefined, hidesProjects: boolean): 
   const all = 'whether all connections and variables used by DAGs exist.'
   if (hidesProjects) return `${all} This check requires a role in all projects.`
   if (index?.missing === undefined)
-    return `${all} Run ${plenum('apply')} for the whole hub, in a folder with the DAG code.`
+    return `${all} The last ${plenum('apply')} found no DAG code, or covered only part of the hub.`
   const { missing, computed, unreadFiles = 0 } = index
   const lookups = (computed?.connection?.count ?? 0) + (computed?.variable?.count ?? 0)
   const more = missing.count - missing.ids.length

@@ -8,6 +8,7 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { PERSON_ROLES } from '../../../hub/access/people-roles.ts'
 import { type PersonChange, type PersonOutcome, readOwnName } from '../../../core/people/person.ts'
 import { capabilitiesOn } from '../../../core/apply/index.ts'
+import { exposureStep } from '../../../core/incidents/record-exposure.ts'
 import { ifDenied } from '../../../core/health/denied.ts'
 import { listSignedIn, readAuthMounts } from '../../../vault/index.ts'
 import { peopleMount } from '../../../hub/index.ts'
@@ -58,6 +59,8 @@ export interface GrantResult extends AccessChanged, Partial<Pick<PersonOutcome, 
   /** What a confirmation must contain. */
   readonly digest: string
   readonly link?: { readonly url: string; readonly expiresAt: number } | undefined
+  /** Whether the status lists secrets that the person could read, once the steps are taken. */
+  readonly leavesExposure?: boolean
 }
 
 const ACCESS_CHANGE = z.union([
@@ -92,6 +95,7 @@ export const GRANT: Action<GrantResult> = action(
     const validMs = request.validHours && request.validHours * 3_600_000
     const { link, ...changed } = await changePerson(open, name, request.change, { ...options, validMs })
     const invite = link && { url: link.url.reveal(), expiresAt: link.expiresAt }
-    return { ...changed, digest: digestOf(changed.steps), link: invite }
+    const leavesExposure = changed.steps.includes(exposureStep(`person:${name}`))
+    return { ...changed, digest: digestOf(changed.steps), link: invite, leavesExposure }
   },
 )
