@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { changeRecord } from '../../hub/formats/change-records.ts'
+import { checkContainers } from './containers.ts'
 import { startedBeforeChange } from './started-before.ts'
 
 const [STARTED, COPIED] = [2000, 3000]
@@ -44,4 +45,19 @@ it.each([
   }
   const found = await startedBeforeChange({ session, states: async () => ({ live: [entry] }) }, [scheduler])
   expect(found.map(({ message }) => message)).toEqual(messages)
+})
+
+it("is part of a status that reads no values, as the web UI's is", async () => {
+  const entry = {
+    declared: { envVars: [{ name: 'TIDE_KEY', field: 'value' }] },
+    stored: { versions: [{ version: 2, createdAt: COPIED }], customMetadata: {} },
+  }
+  const hub = { ...session.hub, folder: '/dev/null', projects: [], entries: [] }
+  const { findings } = await checkContainers({
+    session: { ...session, hub, environment: 'dev', served: { environment: 'dev' } },
+    comparesValues: false,
+    states: async () => ({ live: [entry] }),
+    containers: async () => [{ ...scheduler, isRunning: true }],
+  })
+  expect(findings.map(({ message }) => message)).toEqual(['Airflow started before TIDE_KEY changed'])
 })
