@@ -78,7 +78,7 @@ export function indexedVersion(row: IndexedEntry | undefined, { stored }: Entry)
 }
 
 /**
- * Returns the metadata that the indexes can stand in for: that of entries which had no problem at the last apply, and
+ * Returns the metadata that the indexes can supply: that of entries which had no problem at the last apply, and
  * which no command has changed since. It has only the newest version.
  * @throws {VaultError}
  */

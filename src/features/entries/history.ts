@@ -64,7 +64,7 @@ export interface HistoryFilter {
   readonly since?: number | undefined
   /** The maximum number of changes to return. Defaults to 20. */
   readonly limit?: number | undefined
-  /** Lets the published indexes stand in for many requests. Changes made outside Plenum may then be missing. */
+  /** Reads the published indexes instead of sending many requests. Changes made outside Plenum may then be missing. */
   readonly usesIndexes?: boolean | undefined
 }
 

@@ -10,7 +10,7 @@ import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { LRUCache } from 'lru-cache'
 import { ACTIONS } from './actions.ts'
-import { type Admitted, SignedOut, Visits } from './visit.ts'
+import { type Admitted, SignedOut, Visits, visitorKey } from './visit.ts'
 import { Busy, Turns } from './turns.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import { type Reply, refusal } from './reply.ts'
@@ -51,7 +51,7 @@ export function apiOf(vaults: Vaults, { isLocal, origin, timeoutMs }: ApiOptions
     const left = new AbortController()
     response.once('close', () => left.abort())
     const limit = AbortSignal.any([left.signal, AbortSignal.timeout(timeoutMs)])
-    const key = createHash('sha256').update(`${environment} ${token}`).digest('hex')
+    const key = visitorKey(environment, sensitive(token))
 
     const answer = async (admitted: Admitted): Promise<Reply> => {
       const body = await readBody(request, MAX_BODY_BYTES)

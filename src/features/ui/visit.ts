@@ -29,7 +29,7 @@ export interface Visit extends VisibleHub, OperationOptions {
   readonly open: OpenHub
   /** On a local server, the checkout in which added entries are declared. It has every project, so show none of it. */
   readonly checkout: OpenHub | undefined
-  /** The server's own hub if the embedded server is stopped, and a temporary one stands in for it. */
+  /** The server's own hub if the embedded server is stopped, and a temporary one replaces it. */
   readonly stopped: OpenHub | undefined
   /** The web UI's own origin. */
   readonly origin: string
@@ -49,6 +49,11 @@ interface VisitOptions extends OperationOptions, Pick<Visit, 'origin'> {
 }
 
 export class SignedOut extends Error {}
+
+/** Identifies a visitor in queues and caches, which must not keep the token. */
+export function visitorKey(environment: string, token: Sensitive<string>): string {
+  return createHash('sha256').update(`${environment} ${token.reveal()}`).digest('hex')
+}
 
 const TOKEN_CHECK_MS = 15_000
 
@@ -127,7 +132,7 @@ export class Visits {
     }
     // A local server changes the catalogs itself, whenever it declares an entry.
     if (isLocal) return read()
-    const key = createHash('sha256').update(`${bare.environment} ${visitor.token.reveal()}`).digest('hex')
+    const key = visitorKey(bare.environment, visitor.token)
     const known = this.#recent.get(key)
     if (known !== undefined) return known.catch(read)
     const reading = read()
